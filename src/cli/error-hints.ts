@@ -71,6 +71,7 @@ export function hintOf(
   if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
   if (code === 'REVISION_CONFLICT' && (command === 'values' || message.includes('`ringfold person`')))
     return '';
+  if (details.hasStopped !== undefined) return 'see docs/reference/models.md#when-a-view-fails';
   // The usual hints ask for another --model, which would not help here.
   if (code === 'MODEL_OUTDATED' && details.segment !== undefined) return '';
   if (message.includes('--previous-model'))

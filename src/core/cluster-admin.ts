@@ -257,9 +257,9 @@ export interface DerivedStatus {
   readonly partitions: number;
   /** The share of these partitions' events that has been processed. */
   readonly countedPercent: number;
-  /** Events or customers for which a function of the definition failed since the node started. */
+  /** The customers that an index has left out, because a function of the model failed. */
   readonly failures: number;
-  /** The message of the last failure. Empty if there was none. */
+  /** The message of one failure. Empty if there was none. */
   readonly lastFailure: string;
   /** The definition's functions have changed since the view was first built, but its version has not. */
   readonly isChanged: boolean;
@@ -269,6 +269,10 @@ export interface DerivedStatus {
   readonly clashes: number;
   /** One of these keys, as JSON. Empty if there is none. */
   readonly clashingKey: string;
+  /** The message with which its reads fail, if it has stopped before something that it cannot count. Otherwise empty. */
+  readonly stoppedBy: string;
+  /** It lacks the truncated events of streams that a restore, an import or a recovery has brought. */
+  readonly isPartial: boolean;
 }
 
 /** The first update holds the whole table. Later ones hold only the changed `partitions` and `members`. */

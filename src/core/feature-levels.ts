@@ -20,6 +20,8 @@ export const FEATURE_LEVELS = {
   addedAccounts: 12,
   /** A removal records what projections have counted, and restored events keep their times and their origins. */
   returningEvents: 12,
+  /** An index marks the customers that it has left out, with a key that no search returns. */
+  leftOutKeys: 12,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

@@ -88,8 +88,8 @@ export const LIMITS = {
    */
   filterValuesMax: 256,
   /**
-   * @limit common Size of a key in an index or projection. The event or customer is left out, and `ringfold status`
-   * reports it. A text key takes 2 bytes more than in UTF-8.
+   * @limit common Size of a key in an index or projection. An index leaves the customer out, a projection stops, and
+   * `ringfold status` reports it. A text key takes 2 bytes more than in UTF-8.
    */
   keyBytesMax: 512,
   /** @limit common Keys per customer in an index. The customer is left out, and `ringfold status` reports it. */
@@ -100,8 +100,8 @@ export const LIMITS = {
    */
   eventKeysPerCustomerMax: 1000,
   /**
-   * @limit model Size of one total of a projection, or of a consumer's state for one stream, as JSON. A projection leaves
-   * the event out, and `ringfold status` reports it. A consumer's event fails with `REQUEST_TOO_LARGE`.
+   * @limit model Size of one total of a projection, or of a consumer's state for one stream, as JSON. A projection
+   * stops, and `ringfold status` reports it. A consumer's event fails with `REQUEST_TOO_LARGE`.
    */
   totalBytesMax: 64 * 1024,
   /** Size of a consumer's name. Past this limit, the error is `INVALID_ARGUMENT`. */

@@ -29,6 +29,7 @@ import type { Partition } from '../partition/partition.js';
 import { FoldCache } from '../partition/read/fold-cache.js';
 import { FilterMemory } from '../partition/rows/bloom-filter.js';
 import { SCAN_STEPS_MAX } from '../partition/views/derive-step.js';
+import { SlowViews } from '../partition/views/slow-views.js';
 import { ViewProblems } from '../partition/views/view-problems.js';
 import { ViewVersions } from '../partition/views/view-versions.js';
 import { WritePacer } from '../partition/views/write-pacer.js';
@@ -243,6 +244,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         viewProblems,
         viewVersions,
         featureLevel: () => catalog.featureLevel,
+        slowViews: new SlowViews(clock),
         writePacer: new WritePacer(clock),
         finishedRestoreId: () => this.gate.restore?.restoreId,
         onRestoration: () => this.handleRestoration(),
@@ -360,7 +362,13 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       stopping,
       partitions: local,
       backups: new NodeBackups({ engine, moments, model, clock, random }),
-      views: new ViewStatus(local, viewProblems, clashes),
+      views: new ViewStatus({
+        model: parts.model,
+        clock,
+        partitions: local,
+        problems: viewProblems,
+        clashes,
+      }),
       builds,
       consumers: this.consumers,
       jobs: this.jobs,

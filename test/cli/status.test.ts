@@ -265,7 +265,14 @@ describe('a cluster that is degraded', () => {
 
   it('has definitions that are changed or failing', async () => {
     const members = new FakeMembers();
-    const whole = { kind: 'index' as const, partitions: 2, countedPercent: 100, lastFailure: '' };
+    const whole = {
+      kind: 'index' as const,
+      partitions: 2,
+      countedPercent: 100,
+      lastFailure: '',
+      stoppedBy: '',
+      isPartial: false,
+    };
     const say = (number: number, ...derived: DerivedStatus[]) =>
       members.says.set(nodeIdOf(number), (node) => ({ ...node, derived }));
     const email = {
@@ -287,7 +294,7 @@ describe('a cluster that is degraded', () => {
     const { stdout } = await run(['status'], { adminAt: members.at });
     expect(stdout.split('\n').filter((line) => line.startsWith('warning: '))).toEqual([
       "warning: index 'city' version 2 was changed, but its version was not. Raise it, so that everything is counted again",
-      "warning: index 'sku' version 1 left out 7 events or customers. The last failure: why",
+      "warning: index 'sku' version 1 left out 7 events or customers. One failure: why",
       `warning: index 'login' version 1 is unique, but customers share 2 keys, such as "ana"`,
     ]);
   });

@@ -95,6 +95,8 @@ export const nodeView: fc.Arbitrary<domain.NodeView> = fc.record({
       lastFailure: text,
       isChanged: fc.boolean(),
       slowestMs: count,
+      stoppedBy: text,
+      isPartial: fc.boolean(),
       clashes: count,
       clashingKey: text,
     }),

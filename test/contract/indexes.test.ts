@@ -4,6 +4,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
+import { isBuiltInViewVersion } from '../../src/core/model/built-in-versions.js';
 import {
   createModel,
   customer,
@@ -15,7 +16,6 @@ import {
 import { selectKeys } from '../../src/core/model/ordered-key.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { groupOf } from '../../src/engines/raft/group-ids.js';
-import { utf8Text } from '../../src/lib/binary/bytes.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import * as jobs from '../support/job-rounds.js';
@@ -46,6 +46,12 @@ const find = async (index: string, request = {}) => {
   const { customers } = await onceBuilt(() => node.queries.find({ ...all, index, ...request }, anyCall));
   return customers.map(({ customerId }) => customerId);
 };
+
+/** These nodes run no jobs, so the built-in indexes are still to be built. */
+async function ownStatus() {
+  const { derived } = await node.admin.describeNode(anyCall);
+  return derived.filter(({ version }) => !isBuiltInViewVersion(version));
+}
 
 describe('an index', () => {
   it('finds a customer right after the append, by the newest state only', async () => {
@@ -104,7 +110,7 @@ describe('an index', () => {
     node = await openNode({ database, clock, model: createModel([customer], [slow]) });
     await register('bob', 'bob@example.com');
     expect(await find('by-email')).toEqual(['ada', 'bob']);
-    const statusOf = async () => (await node.admin.describeNode(anyCall)).derived[0];
+    const statusOf = async () => (await ownStatus())[0];
     // It is the machine that is busy.
     expect(await statusOf()).toMatchObject({ name: 'by-email', isChanged: true, failures: 0, slowestMs: 0 });
     clock.cpuMs = () => nowMs;
@@ -122,10 +128,8 @@ describe('an index', () => {
       keys: ({ profile, tags }) => [profile.email, ...tags],
     });
     node = await openNode({ database, model: createModel([customer], [byLogin, byEmail]) });
-    const clashes = async () => {
-      const { derived } = await node.admin.describeNode(anyCall);
-      return derived.map(({ name, clashes, clashingKey }) => ({ name, clashes, clashingKey }));
-    };
+    const clashes = async () =>
+      (await ownStatus()).map(({ name, clashes, clashingKey }) => ({ name, clashes, clashingKey }));
     for (const id of ['ada', 'bob', 'eve', 'dan', 'joe'])
       await register(id, id < 'd' ? `${id}@example.com` : 'shared@example.com');
     await find('login', { limit: 1 });
@@ -304,7 +308,7 @@ const seenAfter = defineProjection({
   merge: (a, b) => a + b,
 });
 
-it('a customer for whom a fold or a definition fails is left out, and hurts nobody else', async () => {
+it('a customer for whom a fold or a definition fails is left out of an index, and stops a projection', async () => {
   node = await openNode({ database, model: createModel([customer, broken], [byValue, seenAfter]) });
   const set = (customerId: string, value: number) =>
     node.store.append(
@@ -314,22 +318,17 @@ it('a customer for whom a fold or a definition fails is left out, and hurts nobo
   await set('ada', 1);
   await set('bob', 2);
   expect(await find('by-value')).toEqual(['ada', 'bob']);
-  // The projection fails first, so the status below is not in the order of the failures.
   await set('bob', -1);
   expect(await find('by-value')).toEqual(['ada']);
   await set('ada', 13);
   await set('cid', 3);
   expect(await find('by-value')).toEqual(['cid']);
-  expect((await node.admin.describeNode(anyCall)).derived).toMatchObject([
+  await expect(
+    onceBuilt(() => node.queries.readProjection({ ...all, projection: 'seen-after' }, anyCall)),
+  ).rejects.toMatchObject({ code: 'FOLD_FAILED', details: { customerId: 'bob', revision: 1 } });
+  expect(await ownStatus()).toMatchObject([
     { name: 'by-value', failures: 2, countedPercent: 100, isChanged: false },
-    { name: 'seen-after', failures: 1, countedPercent: 100, isChanged: false },
-  ]);
-  const { entries } = await onceBuilt(() =>
-    node.queries.readProjection({ ...all, projection: 'seen-after' }, anyCall),
-  );
-  expect(entries.map(({ key, value }) => [key, utf8Text(value)])).toEqual([
-    [0, '1'],
-    [1, '3'],
+    { name: 'seen-after', failures: 0, stoppedBy: expect.stringContaining("'bob'"), isChanged: false },
   ]);
 });
 

@@ -336,11 +336,11 @@ onEmbeddedEngine(() => {
   });
 
   describe('a projection', () => {
-    const total = (version: number) =>
+    const total = (version: number, retainedOnly = false) =>
       defineProjection({
         name: 'total',
         version,
-        from: { aggregate: meter() },
+        from: { aggregate: meter(), retainedOnly },
         initial: 0,
         key: () => 'all',
         add: (sum: number, { data }) => sum + data.value,
@@ -354,7 +354,7 @@ onEmbeddedEngine(() => {
       return entries.map(({ value }) => JSON.parse(utf8Text(value)));
     };
 
-    it('counts all events before they go; one that begins later counts what is left', async () => {
+    it('counts all events before they go; one that begins later can count what is left', async () => {
       await meters.node.close();
       await meters.open(meter(), [total(1)]);
       // Few appends, because a backlog would wake the job of the views.
@@ -369,7 +369,7 @@ onEmbeddedEngine(() => {
       expect(await meters.revisions('ada')).toHaveLength(100);
       expect(await read()).toEqual([2 * sumTo(150)]);
       await meters.node.close();
-      await meters.open(meter(), [total(2)]);
+      await meters.open(meter(), [total(2, true)]);
       expect(await read()).toEqual([sumTo(150) - sumTo(50)]);
     });
 
@@ -408,7 +408,7 @@ onEmbeddedEngine(() => {
       expect(await meters.revisions('ada')).toHaveLength(100);
       await meters.node.close();
       await meters.open(meter(), [total(1)]);
-      expect(await read()).toEqual([sumTo(200) - sumTo(100)]);
+      await expect(read()).rejects.toMatchObject({ code: 'FOLD_FAILED' });
     });
   });
 });

@@ -17,6 +17,7 @@ import {
   totalsText,
 } from '../../tools/rehearse/rehearsal-report.js';
 import { checkSegments } from '../../tools/rehearse/segment-check.js';
+import { ViewTrials } from '../../tools/rehearse/view-trials.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -55,7 +56,7 @@ This command changes nothing. It lists the states that differ, then what would
 happen to segments, masks, views and appends, and whether the deployment needs
 two steps. With --json it prints one line for each state, then the totals.
 Exit code 9: some states differ, or another change needs a look.
-Exit code 1: a lookup or a segment would fail, or a mask would be lost.
+Exit code 1: a lookup, a view or a segment would fail, or a mask would be lost.
 
 Fields of "totals":
   states, events, different, failing, seconds   counts, and the duration
@@ -67,6 +68,8 @@ Fields of "totals":
   changes           each difference between the models: aggregate, kind,
                     message, and fields that depend on the kind
   failingSegments   segment, reason
+  failingViews      kind, name, version, customerId, reason, and an outcome:
+                    stops, or leaves-out
   rebuiltSegments   names
   unchecked         what, reason
   refusedAppends    aggregate, event, count, latest, and a cause:
@@ -93,7 +96,10 @@ async function rehearse(
       const onProgress = ({ events, different }: RehearsalTally) =>
         progress.update(events, `${counted(events, 'event')}  ${different} differ`);
       const comparison = await compareWithNode(client, callOptions, model);
-      const trials = new AppendTrials(model, comparison);
+      const trials = {
+        appends: new AppendTrials(model, comparison),
+        views: new ViewTrials(model, comparison.changes),
+      };
       const rehearsal = new Rehearsal({
         client,
         callOptions,
@@ -115,8 +121,9 @@ async function rehearse(
         changes,
         failingSegments: segments.failing,
         rebuiltSegments: segments.rebuilt,
-        refusedAppends: trials.refused,
-        unchecked: [...comparison.unchecked, ...segments.unchecked, ...trials.unchecked],
+        refusedAppends: trials.appends.refused,
+        failingViews: trials.views.failing,
+        unchecked: [...comparison.unchecked, ...segments.unchecked, ...trials.appends.unchecked],
       };
       if (json) await out.line(JSON.stringify(totalsJson(tally, consequences)));
       else await out.prose(`${totalsText(tally, colours)}\n\n${consequencesText(consequences, colours)}`);

@@ -96,7 +96,7 @@ function holdFinding({ kind, name, aggregateType, heldMs }: RetentionHold): Find
   const remedy =
     kind === 'consumer'
       ? 'Let it catch up, and retry or skip its failed events. See `ringfold consumers`'
-      : 'Wait until it has caught up. If the model no longer has it, it is dropped when the events are a day old';
+      : 'Wait until it has caught up, or mend it if it has stopped. If the model no longer has it, it is dropped when the events are a day old';
   const message = `the ${kind} ${name} has held back the retention of ${aggregateType} for ${ageText(heldMs)}. ${remedy}`;
   return { severity: 'warning', kind: 'retention_held', message };
 }

@@ -55,6 +55,8 @@ export type FindingKind =
   | 'customer_replaced'
   | 'segment_failed'
   | 'derived_being_built'
+  | 'derived_stopped'
+  | 'derived_partial'
   | 'derived_failing'
   | 'derived_changed'
   | 'derived_slow'

@@ -211,12 +211,23 @@ function derived({ members }: ClusterStatus): Finding[] {
     const findings: Finding[] = [];
     const add = (kind: FindingKind, message: string) =>
       findings.push({ severity: 'warning', kind, message: `${definition} ${message}` });
+    const { stoppedBy } = parts.find((part) => part.stoppedBy !== '') ?? {};
+    if (stoppedBy !== undefined) {
+      const message = `${printable(stoppedBy)}. Until then, its reads fail and no events that it needs are truncated`;
+      findings.push({ severity: 'problem', kind: 'derived_stopped', message });
+    }
+    if (parts.some((part) => part.isPartial))
+      add(
+        'derived_partial',
+        'is partial: a restore, an import or a recovery has brought truncated streams, and it has only their ' +
+          'remaining events. If that will do, set `retainedOnly: true` in its definition',
+      );
     const failures = parts.reduce((sum, part) => sum + part.failures, 0);
     const { lastFailure = '' } = parts.find((part) => part.lastFailure !== '') ?? {};
     if (failures > 0)
       add(
         'derived_failing',
-        `left out ${failures === 1 ? 'an event or a customer' : `${failures} events or customers`}. The last failure: ${lastFailure}`,
+        `left out ${failures === 1 ? 'an event or a customer' : `${failures} events or customers`}. One failure: ${printable(lastFailure)}`,
       );
     if (parts.some((part) => part.isChanged))
       add(

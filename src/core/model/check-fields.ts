@@ -63,3 +63,9 @@ export function show(value: unknown): string {
 export function invalidModel(where: string, what: string): RingfoldError {
   return new RingfoldError('INVALID_MODEL', `${where}: ${what}`, { details: { where } });
 }
+
+/** An optional field that is false by default. */
+export function flag(where: string, field: string, value: unknown = false): boolean {
+  if (typeof value === 'boolean') return value;
+  throw invalidModel(where, `${field} must be true or false, but is ${show(value)}`);
+}

@@ -4,7 +4,7 @@ import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
 import type { EventTypeOf, StateOf, StoredEventOf } from './aggregate-definition.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isExtension } from './built-in-versions.js';
-import { integer, invalidModel, name, object, onlyFields, show, VERSION_MAX } from './check-fields.js';
+import { flag, integer, invalidModel, name, object, onlyFields, show, VERSION_MAX } from './check-fields.js';
 import { chosenEvents } from './event-type-selection.js';
 import { fingerprintOf } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
@@ -55,6 +55,11 @@ interface IndexOptions<Of extends Aggregate> {
    * customer with the key. Default: false.
    */
   unique?: boolean;
+  /**
+   * Lets a new index with `eventKeys` start from the remaining events, if retention has truncated a stream. Default:
+   * false, and such an index is refused.
+   */
+  retainedOnly?: boolean;
 }
 
 /** An index that still knows the type of the states that it finds. */
@@ -94,8 +99,18 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
   const fields = object(what, definition);
   const identity = { kind: 'index', name: name(what, 'name', fields.name) } as const;
   const where = `index '${identity.name}'`;
-  onlyFields(where, fields, ['name', 'version', 'of', 'keys', 'eventKeys', 'normalize', 'events', 'unique']);
-  const { of, keys, eventKeys, normalize, events, unique = false } = fields;
+  onlyFields(where, fields, [
+    'name',
+    'version',
+    'of',
+    'keys',
+    'eventKeys',
+    'normalize',
+    'events',
+    'unique',
+    'retainedOnly',
+  ]);
+  const { of, keys, eventKeys, normalize, events } = fields;
   const version = integer(where, 'version', fields.version, VERSION_MAX);
   const aggregate = adoptAggregate(of);
   if (aggregate === undefined)
@@ -111,8 +126,8 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     );
   if (normalize !== undefined && typeof normalize !== 'function')
     throw invalidModel(where, 'normalize must be a function (text) => text');
-  if (typeof unique !== 'boolean')
-    throw invalidModel(where, `unique must be true or false, but is ${show(unique)}`);
+  const unique = flag(where, 'unique', fields.unique);
+  const eventTypes = chosenEvents(where, 'events', aggregate, events);
   const { type: aggregateType, stateVersion } = aggregate;
   const guard = new FoldGuard();
   const folding = { fold: derive as (given: unknown) => unknown };
@@ -134,7 +149,9 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     isUnique: unique,
     hasPlainKeys: isBuiltIn,
     isBuiltIn,
-    eventTypes: chosenEvents(where, 'events', aggregate, events),
+    // The listed events of a truncated stream may all be gone, so a build could not find its state through them.
+    eventTypes: eventKeys === undefined && aggregate.retain !== undefined ? new Set() : eventTypes,
+    isRetainedOnly: flag(where, 'retainedOnly', fields.retainedOnly),
     // Built-in functions are left out, because their source text depends on how a release is built.
     fingerprint: fingerprintOf(
       aggregateType,

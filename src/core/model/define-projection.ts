@@ -5,6 +5,7 @@ import type { Aggregate } from './aggregate.js';
 import type { EventOfType, EventTypeOf, StateOf, StoredEventOf } from './aggregate-definition.js';
 import { isExtension } from './built-in-versions.js';
 import {
+  flag,
   frozenJson,
   integer,
   invalidModel,
@@ -31,8 +32,11 @@ export type ProjectionDefinition<Of extends Aggregate, Type extends string, Tota
   name: string;
   /** Raise it when a function, or the content of events or states, changes. Nodes then rebuild the projection. */
   version: number;
-  /** The events to count. Without `events`, all events of the aggregate count. */
-  from: { aggregate: Of; events?: readonly Type[] };
+  /**
+   * The events to count. Without `events`, all events of the aggregate count. If retention has truncated a stream, a
+   * new projection or version is refused, unless `retainedOnly` lets it start from the remaining events.
+   */
+  from: { aggregate: Of; events?: readonly Type[]; retainedOnly?: boolean };
   /** A key's total before its first event, as JSON. */
   initial: Total;
   /**
@@ -122,7 +126,7 @@ function define(definition: unknown): DefinedProjection<unknown> {
   const where = `projection '${identity.name}'`;
   onlyFields(where, fields, ['name', 'version', 'from', 'key', 'initial', 'add', 'merge', 'expiresAfterMs']);
   const version = integer(where, 'version', fields.version, VERSION_MAX);
-  const { aggregate, eventTypes } = source(where, fields.from);
+  const { aggregate, eventTypes, isRetainedOnly } = source(where, fields.from);
   const functions = functionsOf(where, fields);
   const expiresAfterMs =
     fields.expiresAfterMs === undefined
@@ -136,6 +140,7 @@ function define(definition: unknown): DefinedProjection<unknown> {
     needsExtension: isExtension(aggregate),
     aggregate,
     eventTypes,
+    isRetainedOnly,
     expiresAfterMs,
     initial,
     fingerprint: fingerprintOf(
@@ -152,9 +157,12 @@ function define(definition: unknown): DefinedProjection<unknown> {
   };
 }
 
-function source(where: string, from: unknown): { aggregate: Aggregate; eventTypes: ReadonlySet<string> } {
+function source(
+  where: string,
+  from: unknown,
+): Pick<DefinedProjection<unknown>, 'aggregate' | 'eventTypes' | 'isRetainedOnly'> {
   const fields = object(`${where}: from`, from);
-  onlyFields(`${where}: from`, fields, ['aggregate', 'events']);
+  onlyFields(`${where}: from`, fields, ['aggregate', 'events', 'retainedOnly']);
   const aggregate = adoptAggregate(fields.aggregate);
   if (aggregate === undefined) {
     throw invalidModel(
@@ -162,7 +170,11 @@ function source(where: string, from: unknown): { aggregate: Aggregate; eventType
       `from.aggregate must be what defineAggregate returns, but is ${show(fields.aggregate)}`,
     );
   }
-  return { aggregate, eventTypes: chosenEvents(where, 'from.events', aggregate, fields.events) };
+  return {
+    aggregate,
+    eventTypes: chosenEvents(where, 'from.events', aggregate, fields.events),
+    isRetainedOnly: flag(where, 'from.retainedOnly', fields.retainedOnly),
+  };
 }
 
 interface Functions {

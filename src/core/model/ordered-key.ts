@@ -32,6 +32,9 @@ export function encodeKey(key: Key): Uint8Array {
   return scratch.slice(0, end);
 }
 
+/** An index gives this key to a customer for whom its function has failed. It sorts first, and no author can use it. */
+export const LEFT_OUT_KEY = encodeKey(Number.NEGATIVE_INFINITY);
+
 /** Returns a negative number, zero or a positive number, for sorting. */
 export function compareKeys(one: Key, other: Key): number {
   return compareBytes(encodeKey(one), encodeKey(other));

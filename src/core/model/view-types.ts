@@ -41,6 +41,8 @@ interface Derived {
    * definition without raising the version, so the stored rows may be wrong.
    */
   readonly fingerprint: string;
+  /** Its author accepts that a build counts only the events that retention has left. */
+  readonly isRetainedOnly?: boolean;
   /**
    * The feature level from which a built-in view is built. Below it, a node of the previous release can lead a partition.
    * `partition/views/view-versions.ts` explains how such a view replaces an earlier version.

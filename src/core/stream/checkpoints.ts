@@ -20,8 +20,26 @@ export interface CheckpointRecord {
   readonly aggregateType: string;
   /** A projection whose keys are customer ids. */
   readonly isByCustomer: boolean;
-  /** The fingerprint of the definition that it began with. */
+  /** The fingerprint of the definition that it began with. That of a partial view ends with a mark. */
   readonly fingerprint: string;
+}
+
+type Fingerprinted = Pick<CheckpointRecord, 'fingerprint'>;
+
+/** The mark is in the fingerprint, because splits, snapshots and backups all keep that. */
+const PARTIAL_MARK = ' partial';
+
+/** Whether a view lacks the truncated events of some streams. */
+export function isPartial({ fingerprint }: Fingerprinted): boolean {
+  return fingerprint.endsWith(PARTIAL_MARK);
+}
+
+export function partialFingerprint(view: Fingerprinted): string {
+  return definedFingerprint(view) + PARTIAL_MARK;
+}
+
+export function definedFingerprint(view: Fingerprinted): string {
+  return isPartial(view) ? view.fingerprint.slice(0, -PARTIAL_MARK.length) : view.fingerprint;
 }
 
 export const NO_CHECKPOINTS: Checkpoints = { keepers: [], nextNumber: 1 };

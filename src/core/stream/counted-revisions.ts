@@ -66,6 +66,15 @@ export function countedEventsOf(
   });
 }
 
+/** Whether a projection had counted the event at this revision before its removal. */
+export function hadCounted(
+  stream: CountedStream | undefined,
+  build: ProjectionBuild,
+  revision: number,
+): boolean {
+  return rangesOf(stream, build).some((range) => isWithin(range, revision));
+}
+
 export function isWithin(range: RevisionRange | undefined, revision: number): boolean {
   return range !== undefined && range.start <= revision && revision < range.end;
 }

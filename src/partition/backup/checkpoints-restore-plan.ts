@@ -3,6 +3,7 @@ import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { joinFilters } from '../../core/consumer-filter.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
+import { definedFingerprint, isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';
 import type { BackedUpCheckpoint, CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
 import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
 import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.js';
@@ -108,7 +109,7 @@ export class CheckpointsPlan {
     }
     if (!this.targetViews.has(id)) return 'missing';
     const isBuiltIn = Number(id.slice(id.lastIndexOf('/') + 1)) >= BUILT_IN_STATE_VERSIONS_FROM;
-    const isSame = isBuiltIn || held.every(({ fingerprint }) => fingerprint === view.fingerprint);
+    const isSame = isBuiltIn || held.every((one) => definedFingerprint(one) === view.fingerprint);
     return isSame ? 'restored' : 'redefined';
   }
 
@@ -125,16 +126,19 @@ export class CheckpointsPlan {
     const inherited: InheritedCursor[] = [];
     let { fingerprint } = view;
     let hasRows = false;
+    let lacksEvents = false;
     for (const part of sources) {
       const checkpoint = part.keepers.find((one) => fits(one, view));
       if (checkpoint === undefined) continue;
       hasRows = true;
       // Keep the backup's fingerprint, so that `ringfold status` reports a changed definition, as it does after a
       // restart.
-      if (checkpoint.fingerprint !== view.fingerprint) ({ fingerprint } = checkpoint);
+      if (definedFingerprint(checkpoint) !== view.fingerprint) fingerprint = definedFingerprint(checkpoint);
+      lacksEvents ||= isPartial(checkpoint);
       for (const one of checkpoint.cursor.inherited ?? [])
         inherited.push(isEarlier ? { ...one, fromIndex: Math.min(one.fromIndex, part.originIndex) } : one);
     }
+    if (lacksEvents) fingerprint = partialFingerprint({ fingerprint });
     return { ...view, fingerprint, hasRows, cursor: cursorOf(inherited, range) };
   }
 

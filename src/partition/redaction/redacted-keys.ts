@@ -19,7 +19,7 @@ import { readStream } from '../read/stream-reader.js';
 import { inNewestVersion, stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { idOf } from '../views/derive-step.js';
+import { idOf, type ViewEnvironment } from '../views/derive-step.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
 
 interface RedactedStream {
@@ -34,13 +34,13 @@ interface RedactedStream {
  */
 export async function redactedKeys(
   scope: PartitionScope,
-  model: Model,
+  { model, viewVersions: { leftOutKeys } }: ViewEnvironment,
   records: readonly CheckpointRecord[],
   stream: RedactedStream,
   redaction: Redaction,
 ): Promise<RedactEntry['indexes']> {
   const keysBy = (folding: Model, some: readonly CheckpointRecord[]) =>
-    keysUnder(scope, folding, some, stream, redaction);
+    keysUnder(scope, { model: folding, leftOutKeys }, some, stream, redaction);
   // In a rollout, the previous model gives the keys of its indexes, unless the stream has events of the second step.
   const { previous } = model;
   const done = previous === undefined ? [] : await keysBy(previous, records).catch(noneIfOutdated);
@@ -55,7 +55,7 @@ function noneIfOutdated(thrown: unknown): RedactEntry['indexes'] {
 
 async function keysUnder(
   scope: PartitionScope,
-  model: Model,
+  { model, leftOutKeys }: { model: Model; leftOutKeys: Uint8Array[] },
   records: readonly CheckpointRecord[],
   { address, head }: RedactedStream,
   redaction: Redaction,
@@ -71,9 +71,10 @@ async function keysUnder(
   const aggregate = model.aggregate(aggregateType);
   const cut = await withRows(scope, () => stateBefore(scope, address, head));
   const start = () => (cut ? parseJsonBytes(inNewestVersion(cut, aggregate).state) : aggregate.initial);
-  const [before, after] = [new KeyFold(aggregate, indexes, start), new KeyFold(aggregate, indexes, start)];
+  const before = new KeyFold(aggregate, indexes, start, leftOutKeys);
+  const after = new KeyFold(aggregate, indexes, start, leftOutKeys);
   const builtInPart = aggregate.hooks?.builtInPart;
-  const builtIn = builtInPart && new KeyFold(builtInPart, [], start);
+  const builtIn = builtInPart && new KeyFold(builtInPart, [], start, leftOutKeys);
   const request: ReadRequest = {
     customerId,
     aggregateType,
@@ -95,7 +96,8 @@ async function keysUnder(
   const keysIn = (checkpoint: number, index: Index): Uint8Array[] => {
     const [old, next] = [before.eventKeys.get(index), after.eventKeys.get(index)];
     const { state } = after.hasFailed && !index.needsExtension ? (builtIn ?? after) : after;
-    if (old === undefined || next === undefined) return keysOr(() => index.keysOf(state(), customerId));
+    if (old === undefined || next === undefined)
+      return keysOr(leftOutKeys, () => index.keysOf(state(), customerId));
     const row = scope.get(scope.keys.ofCheckpoint('customerKeys', checkpoint, customerPart(customerId)));
     const isOfTruncated = (key: Uint8Array) => !old.has(latin1Text(key)) && !next.has(latin1Text(key));
     const kept = row === undefined ? [] : decodeCustomerKeys(row).filter(isOfTruncated);
@@ -114,10 +116,17 @@ class KeyFold {
   /** For each index that takes its keys from events: its keys by their text, the oldest first. */
   readonly eventKeys = new Map<Index, Map<string, Uint8Array>>();
   private readonly aggregate: Aggregate;
+  readonly #leftOutKeys: Uint8Array[];
   private current: unknown;
   private failure: RingfoldError | undefined;
 
-  constructor(aggregate: Aggregate, indexes: readonly Index[], start: () => unknown) {
+  constructor(
+    aggregate: Aggregate,
+    indexes: readonly Index[],
+    start: () => unknown,
+    leftOutKeys: Uint8Array[],
+  ) {
+    this.#leftOutKeys = leftOutKeys;
     this.aggregate = aggregate;
     this.advance(start);
     for (const index of indexes) if (index.keysOfEvent !== undefined) this.eventKeys.set(index, new Map());
@@ -139,7 +148,9 @@ class KeyFold {
     this.advance(() => this.aggregate.fold(this.state(), event));
     for (const [{ eventTypes, keysOfEvent }, keys] of this.eventKeys) {
       if (eventTypes.size > 0 && !eventTypes.has(event.type)) continue;
-      for (const key of keysOr(() => keysOfEvent!(projectedEvent(this.aggregate, event, this.state))))
+      for (const key of keysOr(this.#leftOutKeys, () =>
+        keysOfEvent!(projectedEvent(this.aggregate, event, this.state)),
+      ))
         keys.set(latin1Text(key), key);
     }
   }
@@ -153,13 +164,13 @@ class KeyFold {
   }
 }
 
-/** As in the index itself, a function that fails gives no keys. */
-function keysOr(keysOf: () => readonly Key[]): Uint8Array[] {
+/** As in the index itself, a function that fails gives only `leftOutKeys`. */
+function keysOr(leftOutKeys: Uint8Array[], keysOf: () => readonly Key[]): Uint8Array[] {
   try {
     return keysOf().map(encodeKey);
   } catch (thrown) {
     foldFailure(thrown);
-    return [];
+    return leftOutKeys;
   }
 }
 

@@ -139,7 +139,7 @@ export class Redactions {
       return 'repeated';
     checkRoom([...all.filter((one) => one !== earlier), redaction], customerId);
     const stored = indexesOf(scope.checkpoints().keepers, aggregateType);
-    const indexes = await redactedKeys(scope, this.environment.model, stored, { address, head }, redaction);
+    const indexes = await redactedKeys(scope, this.environment, stored, { address, head }, redaction);
     const absent = stored.filter(({ number }) => !indexes.some(({ checkpoint }) => checkpoint === number));
     absent.push(...(await absentTotals(scope, this.environment.model, aggregateType, customerId)));
     const entry: RedactEntry = {

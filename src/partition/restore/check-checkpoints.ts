@@ -5,7 +5,7 @@ import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { checkAggregateType, checkConsumerName, checkCustomerId } from '../../core/check-names.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkKey, decodeKey, encodeKey } from '../../core/model/ordered-key.js';
+import { checkKey, decodeKey, encodeKey, LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import type {
   BackedUpCheckpoint,
   CheckpointDefinition,
@@ -42,7 +42,7 @@ export function checkDerivedRows(
       checkCustomerId(customerId);
       demand(areDistinct(keys.map(latin1Text)), 'a customer has a key twice');
       demand(keys.length <= LIMITS.eventKeysPerCustomerMax, 'a customer has too many keys');
-      for (const key of keys) checkEncodedKey(key);
+      for (const key of keys) if (compareBytes(key, LEFT_OUT_KEY) !== 0) checkEncodedKey(key);
     }
     demand(areDistinct(totals.map(({ key }) => latin1Text(key))), 'a key has two totals');
     for (const total of totals) checkTotal(total, checkpoint);

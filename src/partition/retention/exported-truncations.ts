@@ -1,12 +1,15 @@
 import type { CustomerHistory, ExportChunk, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
+import { hadCounted } from '../../core/stream/counted-revisions.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { RestoreOptions } from '../history/restore-history.js';
-import { customerAddress } from '../rows/keys.js';
+import { PartitionScope } from '../partition-scope.js';
+import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import type { RowReader } from '../rows/row-reader.js';
+import { markPartial } from '../views/truncated-builds.js';
 import { inNewestVersion, stateBefore } from './truncated-states.js';
 
 /**
@@ -101,11 +104,14 @@ export function withNewestStates(history: CustomerHistory, model: Model): Custom
  * @throws as `PartitionLog.propose`
  */
 export async function restoreStatesBefore(
-  { events, customerId, notRemovedAfter }: CustomerHistory,
+  { events, customerId, customerHash, notRemovedAfter }: CustomerHistory,
   { copy, context, stampedAtMs }: RestoreOptions,
 ): Promise<void> {
+  const address = customerAddress('', customerId, customerHash);
   for (const { stateBefore: before, aggregateType, revision: firstRevision, appendId } of events) {
     if (before === undefined || firstRevision === 0) continue;
+    // Mark the views first. A repeated import could not tell that this one has brought the truncation.
+    await markLackingViews(new PartitionScope(copy), address, aggregateType, firstRevision);
     const outcome = await copy.log.propose(
       {
         kind: 'cut',
@@ -125,6 +131,25 @@ export async function restoreStatesBefore(
     );
     if (outcome.kind === 'refused') throw outcome.error;
   }
+}
+
+/** Marks the views that will lack a new stream's events before `firstRevision`. Shared totals may have kept them. */
+async function markLackingViews(
+  scope: PartitionScope,
+  address: CustomerAddress,
+  aggregateType: string,
+  firstRevision: number,
+): Promise<void> {
+  const [head, tombstone] = await withRows(
+    scope,
+    () => [scope.head(address, aggregateType), scope.tombstone(address)] as const,
+  );
+  if (head !== undefined) return;
+  const counted = tombstone?.counted?.find((stream) => stream.aggregateType === aggregateType);
+  await markPartial(
+    scope,
+    (view) => view.aggregateType === aggregateType && !hadCounted(counted, view, firstRevision - 1),
+  );
 }
 
 function checkJson(state: Uint8Array, aggregateType: string): void {

@@ -30,6 +30,7 @@ import {
 } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { idOf } from '../views/derive-step.js';
+import { isEarlierVersion } from '../views/view-ids.js';
 import type { ViewVersions } from '../views/view-versions.js';
 import { dropCheckpoints } from '../write/save-checkpoints.js';
 import { type DueTruncation, RetentionHolds } from './retention-holds.js';
@@ -325,12 +326,13 @@ export class RetentionJob implements Job {
     );
     if (isToBegin || this.views.isBuilding(aggregateType)) return false;
     if (behind.length === 0) return true;
-    const known = new Set(definitions.map(idOf));
+    // An earlier version stays until the new one is complete everywhere.
+    const isKnown = (id: string) => definitions.some((one) => id === idOf(one) || isEarlierVersion(id, one));
     const isAbandoned =
       nowMs - recordedAtMs > ABANDONED_AFTER_MS &&
-      behind.every((checkpoint) => !known.has(checkpoint.id) && consumerOf(checkpoint) === undefined);
+      behind.every((checkpoint) => !isKnown(checkpoint.id) && consumerOf(checkpoint) === undefined);
     if (!isAbandoned) return false;
-    // Drop the abandoned views. If a later model has them again, they are rebuilt from the remaining events.
+    // Drop the abandoned views. If a later model has them again, they are new views.
     const ids = behind.map(({ id }) => id);
     await dropCheckpoints(scope, ids, scope.clock.monotonicMs() + PROPOSAL_TIMEOUT_MS);
     return true;

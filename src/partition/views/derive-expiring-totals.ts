@@ -57,7 +57,7 @@ export class ExpiringTotals {
 
   /**
    * Adds an event to its key's total. During a build, events come in any order.
-   * @throws FOLD_FAILED, and the event is then left out
+   * @throws FOLD_FAILED
    */
   count(event: ProjectedEvent): void {
     const key = this.definition.keyOf(event);

@@ -1,5 +1,4 @@
 import { decodeCustomerKeys } from '../../codec/derived-rows.js';
-import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { Index, ProjectedEvent } from '../../core/model/view-types.js';
@@ -35,18 +34,14 @@ export class StateKeys {
     return true;
   }
 
-  /** @throws FOLD_FAILED when the author's function fails for the state. The customer then has no keys. */
+  /** @throws FOLD_FAILED when the author's function fails for the state */
   update(customerId: string, state: unknown): void {
-    try {
-      this.set(customerId, this.definition.keysOf(state, customerId).map(encodeKey));
-    } catch (thrown) {
-      this.fail(customerId, thrown);
-    }
+    this.set(customerId, this.definition.keysOf(state, customerId).map(encodeKey));
   }
 
-  fail(customerId: string, thrown: unknown): never {
-    if (RingfoldError.from(thrown).code === 'FOLD_FAILED') this.set(customerId, []);
-    throw thrown;
+  /** Replaces the customer's keys by `marks`. */
+  leaveOut(customerId: string, marks: readonly Uint8Array[]): void {
+    this.set(customerId, marks);
   }
 
   /**
@@ -98,10 +93,19 @@ export class EventKeys {
     const keys = this.definition.keysOfEvent!(event).map(encodeKey);
     if (keys.length === 0) return;
     if (mayFillIndex(event)) this.checkRoom(event.customerId, keys);
-    const known = this.added.get(event.customerId) ?? [];
+    this.#add(event.customerId, keys);
+  }
+
+  /** Adds `marks` in place of an event's keys. */
+  leaveOut(customerId: string, marks: readonly Uint8Array[]): void {
+    if (marks.length > 0) this.#add(customerId, marks);
+  }
+
+  #add(customerId: string, keys: readonly Uint8Array[]): void {
+    const known = this.added.get(customerId) ?? [];
     const isNew = (key: Uint8Array) => !known.some((one) => areShortBytesEqual(one, key));
-    this.added.set(event.customerId, [...known, ...keys.filter(isNew)]);
-    this.sizeBytes += sizeOf(event.customerId, keys);
+    this.added.set(customerId, [...known, ...keys.filter(isNew)]);
+    this.sizeBytes += sizeOf(customerId, keys);
     this.keyCount += keys.length;
   }
 

@@ -2,6 +2,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
+import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
@@ -27,7 +28,9 @@ import { stateOfListedEvents, UnparsedEvent } from './built-in-keys.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
+import { BLOCKING_MS, type SlowViews, STEP_MS_MAX } from './slow-views.js';
 import type { ViewProblems } from './view-problems.js';
+import { type Stop, stoppedAtEvent } from './view-stops.js';
 import type { ViewVersions } from './view-versions.js';
 import type { WritePacer } from './write-pacer.js';
 
@@ -43,6 +46,7 @@ export interface ViewEnvironment {
   /** Limits the steps that scan the store to `SCAN_STEPS_MAX` at a time. */
   scanSteps: Semaphore;
   viewProblems: ViewProblems;
+  slowViews: SlowViews;
   writePacer: WritePacer;
 }
 
@@ -76,6 +80,8 @@ export const SCAN_STEPS_MAX = 2;
 
 /** Collects what some events change in the views of a partition, for one log entry. */
 export class DeriveStep {
+  /** Set when a projection has failed for an event. The step's result must then be discarded. */
+  stop: Omit<Stop, 'readAtIndex'> | undefined;
   private readonly context: DeriveContext;
   private readonly views: ReadonlyMap<Derived, CheckpointRecord | undefined>;
   private readonly cacheUse: CacheUse;
@@ -83,6 +89,9 @@ export class DeriveStep {
   private readonly counters: DefinedCounter[] = [];
   /** Set while the author's functions run, if they have asked for a state that is not folded yet. */
   private lateState: Promise<unknown> | undefined;
+  /** The time that each of the author's views has taken in this step. */
+  readonly #spentMs = new Map<Derived, number>();
+  #isOverdue = false;
   #cpuMs = 0;
   #cpuReadAtMs = Number.NEGATIVE_INFINITY;
 
@@ -119,7 +128,7 @@ export class DeriveStep {
   }
 
   get isFull(): boolean {
-    return this.sizeBytes >= ENTRY_BYTES_MAX || this.keyCount >= ENTRY_KEYS_MAX;
+    return this.#isOverdue || this.sizeBytes >= ENTRY_BYTES_MAX || this.keyCount >= ENTRY_KEYS_MAX;
   }
 
   /** The entry is too large even to finish the current append. */
@@ -201,9 +210,10 @@ export class DeriveStep {
     try {
       const aggregate = this.context.model.aggregate(aggregateType);
       const definitions = indexes.map(({ definition }) => definition);
-      const state =
+      const fold = () =>
         stateOfListedEvents(aggregate, definitions, commits) ??
         this.stateAfter(customerId, aggregateType, commits);
+      const state = this.timed(definitions[0]!, fold);
       if (state instanceof Promise) return state.then(indexState, recover);
       indexState(state);
       return undefined;
@@ -215,7 +225,13 @@ export class DeriveStep {
   private setKeys(customerId: string, state: unknown, indexes: readonly StateKeys[]): void {
     // The customer was removed meanwhile, and its keys with it.
     if (state === undefined) return;
-    for (const index of indexes) this.orLeaveOut(index.definition, () => index.update(customerId, state));
+    for (const index of indexes) {
+      try {
+        this.timed(index.definition, () => index.update(customerId, state));
+      } catch (thrown) {
+        this.#leaveOut(index.definition, index, customerId, thrown);
+      }
+    }
   }
 
   /** A customer whose state cannot be folded keeps only the keys that come from the built-in fields. */
@@ -228,7 +244,7 @@ export class DeriveStep {
     const { scope, model, lookupsOf } = this.context;
     const aggregate = model.aggregate(aggregateType);
     const leaveOut = (some: readonly StateKeys[], thrown: unknown) => {
-      for (const index of some) this.orLeaveOut(index.definition, () => index.fail(customerId, thrown));
+      for (const index of some) this.#leaveOut(index.definition, index, customerId, thrown);
     };
     const builtInPart = aggregate.hooks?.builtInPart;
     if (builtInPart === undefined || RingfoldError.from(failure).code !== 'FOLD_FAILED')
@@ -315,7 +331,14 @@ export class DeriveStep {
         this.lateState = state;
         throw notFoldedYet();
       });
-    let projected = project(() => this.lateState ?? this.stateAt(event, aggregate));
+    let projected: ProjectedEvent;
+    try {
+      projected = project(() => this.lateState ?? this.stateAt(event, aggregate));
+      if (!counters.every(({ definition }) => isBuiltIn(definition))) checkShape(aggregate, projected);
+    } catch (thrown) {
+      for (const counter of counters) this.#fail(counter, event, thrown);
+      return undefined;
+    }
     let at = 0;
     // A counter that has to wait has changed nothing yet, so the loop resumes with that same counter.
     const countRest = (): Promise<void> | undefined => {
@@ -325,8 +348,7 @@ export class DeriveStep {
         return late.then(
           (state) => countWith(() => state),
           (thrown) => {
-            // Throw a temporary error now. Inside the view's function, it would look like that function's failure, and
-            // the event would be left out for good.
+            // Throw a temporary error now, because the view's function might catch it.
             if (RingfoldError.from(thrown).retryable) throw thrown;
             return countWith(() => {
               throw thrown;
@@ -344,12 +366,12 @@ export class DeriveStep {
   }
 
   /** Returns the state that the counter has to wait for, if any. */
-  private countOne(
-    { definition, counter }: DefinedCounter,
-    event: ProjectedEvent,
-  ): Promise<unknown> | undefined {
-    const isLate = () => this.lateState !== undefined;
-    this.orLeaveOut(definition, () => counter.count(event), isLate);
+  private countOne(defined: DefinedCounter, event: ProjectedEvent): Promise<unknown> | undefined {
+    try {
+      this.timed(defined.definition, () => defined.counter.count(event));
+    } catch (thrown) {
+      if (this.lateState === undefined) this.#fail(defined, event, thrown);
+    }
     const { lateState } = this;
     this.lateState = undefined;
     return lateState;
@@ -371,32 +393,52 @@ export class DeriveStep {
     return { ...view, keysOfEvent: view.keysOfEvent && guard(view.keysOfEvent) };
   }
 
-  /** Runs an author's function and records its problems, unless it must run again once the state is folded. */
-  private orLeaveOut(definition: Derived, derive: () => void, isLate: () => boolean = () => false): void {
-    try {
-      if (isBuiltIn(definition)) derive();
-      else this.timed(definition, derive);
-    } catch (thrown) {
-      if (isLate()) return;
-      const error = RingfoldError.from(thrown);
-      if (error.code !== 'FOLD_FAILED') throw error;
-      this.context.environment.viewProblems.recordFailure(this.listed(definition), error);
+  /** An index leaves the event out. A projection stops, because a total without the event would be wrong. */
+  #fail(
+    { definition, counter }: DefinedCounter,
+    event: RecordedEvent | ProjectedEvent,
+    thrown: unknown,
+  ): void {
+    const { customerId } = event;
+    if (counter instanceof EventKeys) this.#leaveOut(definition, counter, customerId, thrown);
+    else {
+      const error = stoppedAtEvent(definition, event, modelFailure(thrown));
+      this.stop ??= { view: this.listed(definition), customerId, error };
     }
   }
 
-  private timed(definition: Derived, derive: () => void): void {
+  #leaveOut(definition: Derived, keys: StateKeys | EventKeys, customerId: string, thrown: unknown): void {
+    const { viewProblems, viewVersions } = this.context.environment;
+    const error = modelFailure(thrown);
+    const { leftOutKeys } = viewVersions;
+    if (leftOutKeys.length > 0) viewProblems.recordLeftOut(this.listed(definition), customerId, error);
+    else viewProblems.recordFailure(this.listed(definition), error);
+    keys.leaveOut(customerId, leftOutKeys);
+  }
+
+  /** Runs functions of the author for a view, and records what makes it slow. */
+  private timed<Result>(definition: Derived, derive: () => Result): Result {
+    if (isBuiltInViewVersion(definition.version)) return derive();
     const { clock } = this.context.scope;
+    const { slowViews, viewProblems } = this.context.environment;
     const beganAtMs = clock.monotonicMs();
     if (beganAtMs - this.#cpuReadAtMs >= CPU_READING_MS_MAX) {
       this.#cpuReadAtMs = beganAtMs;
       this.#cpuMs = cpuMsOf(clock);
     }
-    derive();
-    const durationMs = clock.monotonicMs() - beganAtMs;
+    const result = derive();
+    let usedMs = clock.monotonicMs() - beganAtMs;
     // Confirm a slow call by its CPU time, because the machine may have been busy with something else.
-    const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, cpuMsOf(clock) - this.#cpuMs) : 0;
-    if (usedMs > DERIVE_MS_MAX)
-      this.context.environment.viewProblems.recordSlow(this.listed(definition), usedMs);
+    if (usedMs > BLOCKING_MS) usedMs = Math.min(usedMs, cpuMsOf(clock) - this.#cpuMs);
+    if (usedMs > BLOCKING_MS) slowViews.recordBlocking(definition, usedMs);
+    if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(this.listed(definition), usedMs);
+    const spentMs = (this.#spentMs.get(definition) ?? 0) + usedMs;
+    this.#spentMs.set(definition, spentMs);
+    if (spentMs >= STEP_MS_MAX) {
+      this.#isOverdue = true;
+      slowViews.recordSlowStep(definition);
+    }
+    return result;
   }
 
   /** A view that both models of a rollout define is reported once, under its new definition. */
@@ -421,6 +463,25 @@ interface DefinedCounter {
 
 function isBuiltIn(view: Derived): boolean {
   return view.kind === 'index' && view.isBuiltIn === true;
+}
+
+/** Returns the error if the model has caused it. Rethrows any other, such as a failed read of the state. */
+function modelFailure(thrown: unknown): RingfoldError {
+  const error = RingfoldError.from(thrown);
+  if (error.code !== 'FOLD_FAILED') throw error;
+  const { cause } = error;
+  if (cause instanceof RingfoldError && (cause.retryable || cause.code.startsWith('STORAGE_'))) throw cause;
+  return error;
+}
+
+/**
+ * Refuses an event that is not in the shape that the model's functions expect: its upcaster has failed, or a newer model
+ * has written it. The fold says which.
+ * @throws FOLD_FAILED, MODEL_OUTDATED
+ */
+function checkShape(aggregate: Aggregate, event: ProjectedEvent): void {
+  const expected = aggregate.eventVersions.get(event.type) ?? event.version;
+  if (event.version !== expected) aggregate.fold(aggregate.initial, event);
 }
 
 function notFoldedYet(): RingfoldError {

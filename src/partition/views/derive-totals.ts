@@ -28,7 +28,7 @@ export class Totals {
     this.totalRowOf = totalRowOf;
   }
 
-  /** @throws FOLD_FAILED when the author's functions fail for the event, which then does not count */
+  /** @throws FOLD_FAILED when the author's functions fail for the event */
   count(event: ProjectedEvent): void {
     const { definition } = this;
     const key = definition.keyOf(event);

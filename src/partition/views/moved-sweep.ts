@@ -31,7 +31,7 @@ export class MovedSweep {
     return this.#sweeps.get(number)?.isDone === true;
   }
 
-  /** Sweeps the next page. No track may advance meanwhile. Returns false if nothing is left to do. */
+  /** Sweeps the next page. Returns false if nothing is left to do. */
   async step(tracks: readonly Track[]): Promise<boolean> {
     for (const record of this.#scope.checkpoints().keepers) {
       if (!this.#isDue(record)) continue;

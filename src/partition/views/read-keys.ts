@@ -11,7 +11,7 @@ import {
   PAGE_BYTES_MAX,
   rowSizeBytes,
 } from '../../core/key-pages.js';
-import { decodeKey, encodeKey, selectKeys } from '../../core/model/ordered-key.js';
+import { decodeKey, encodeKey, LEFT_OUT_KEY, selectKeys } from '../../core/model/ordered-key.js';
 import type { Key } from '../../core/model/view-types.js';
 import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved-names.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
@@ -32,6 +32,8 @@ import { customerPart } from '../write/apply-checkpoint-changes.js';
 const PAGE_ROWS = 64;
 /** Appended to a key, it gives the next possible key. */
 const ONE_MORE = Buffer.of(0);
+/** The lowest key that an author can use. */
+const AFTER_LEFT_OUT = encodeKey(-Number.MAX_VALUE);
 
 /** Finds the customer of one key without a scan. Returns undefined if the key has several. */
 export function findOne(
@@ -65,14 +67,34 @@ export async function readPostings(
 ): Promise<KeyPage> {
   // After a split, the rows of moved customers remain for a while.
   const isHere = ({ who }: KeyRow) => scope.keys.has(asBuffer(who).readUInt32BE());
-  return await collect(postings(scope, checkpoint, query), query, isHere);
+  const { start, end } = query.range;
+  const range = { start: Buffer.compare(start, AFTER_LEFT_OUT) < 0 ? AFTER_LEFT_OUT : start, end };
+  return await collect(postings(scope, checkpoint, { ...query, range }), query, isHere);
+}
+
+/** The number of customers that an index has left out, and one of them. */
+export interface LeftOut {
+  readonly count: number;
+  readonly customerId: string;
+}
+
+export async function readLeftOut(scope: PartitionScope, checkpoint: number): Promise<LeftOut | undefined> {
+  const count = await countByEncoded(scope, checkpoint, LEFT_OUT_KEY);
+  if (count === 0) return undefined;
+  const range = { start: LEFT_OUT_KEY, end: AFTER_LEFT_OUT };
+  const query = { range, after: undefined, limit: 1, isDescending: false };
+  for await (const { who } of postings(scope, checkpoint, query))
+    if (scope.keys.has(asBuffer(who).readUInt32BE())) return { count, customerId: addressOf(who).customerId };
+  return undefined;
 }
 
 /** The number of a key's customers, with any that a split has just moved away. */
-export async function countByRow(scope: PartitionScope, checkpoint: number, key: Key): Promise<number> {
-  const row = await withRows(scope, () =>
-    scope.get(scope.keys.ofCheckpoint('posting', checkpoint, encodeKey(key))),
-  );
+export function countByRow(scope: PartitionScope, checkpoint: number, key: Key): Promise<number> {
+  return countByEncoded(scope, checkpoint, encodeKey(key));
+}
+
+async function countByEncoded(scope: PartitionScope, checkpoint: number, key: Uint8Array): Promise<number> {
+  const row = await withRows(scope, () => scope.get(scope.keys.ofCheckpoint('posting', checkpoint, key)));
   const { customerId = '', more = 0 } = row === undefined ? {} : decodePosting(row);
   return more + (customerId === '' ? 0 : 1);
 }

@@ -2,19 +2,24 @@ import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { beginsUnasked, isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { viewsOf } from '../../core/model/rollout.js';
+import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { Projection } from '../../core/model/view-types.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, definedFingerprint, isPartial } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
+import { within } from '../../ports/clock.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
 import { compactedTotals, expiredTotals, type KeyLifetime, Sweep } from './stale-rows.js';
+import { TruncatedBuilds } from './truncated-builds.js';
+import { isEarlierVersion } from './view-ids.js';
 import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
-import { isEarlierVersion, Track } from './view-track.js';
+import { type Stop, ViewStops } from './view-stops.js';
+import { laneOf, Track } from './view-track.js';
 import { replaced } from './view-versions.js';
 import type { EagerViews } from './write-pacer.js';
 
@@ -29,7 +34,7 @@ const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
 /**
  * Applies a partition's events to its views ("counts" them), within one scope. The results become entries of the
  * partition's log, so all replicas hold the same rows and the next leader goes on from there. The job and waiting
- * queries share its steps.
+ * queries share its steps. A query advances only the track of its own view, so it waits for no other.
  */
 export class Deriver implements EagerViews {
   /** Some view was loaded, so there may be progress to save. */
@@ -39,19 +44,22 @@ export class Deriver implements EagerViews {
   private readonly scope: PartitionScope;
   readonly #meter: BuildMeter;
   readonly #moved: MovedSweep;
+  readonly #stops: ViewStops;
+  readonly #truncated: TruncatedBuilds;
   /** The views, grouped by their position. If undefined, the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
-  private underWay: Promise<boolean> | undefined;
+  /** The views that are not loaded, because they must be checked for truncated streams first. */
+  #unchecked: Derived[] = [];
+  /** The work in progress, by what it is for. A second caller joins it. */
+  readonly #underWay = new Map<Track | Derived | 'load' | 'review', Promise<void>>();
+  /** Resolves when the steps of the unloaded tracks have ended. */
+  #unloading: Promise<unknown> | undefined;
   /** The revision of `ViewVersions` at which the tracks were loaded. */
   private loadedRevision = 0;
-  /** A retired view is still stored. The next save drops it, and an idle partition needs one for that. */
+  /** A replaced view is still stored. The next save drops it, and an idle partition needs one for that. */
   #hasRetiredRows = false;
   /** The views that were queried. Some built-in views are built only after their first query. */
   private readonly queried = new Set<Derived>();
-  /** The highest index that somebody has asked for. */
-  #wantedIndex = 0;
-  /** Whether the last step was part of a long work: a scan or a sweep. */
-  #wasLongWork = false;
   /** Scans take turns with the sweep of moved customers, so that a receipt does not wait for a build. */
   #isSweepNext = false;
   private isSettling = false;
@@ -63,6 +71,8 @@ export class Deriver implements EagerViews {
     this.scope = scope;
     this.#meter = new BuildMeter(scope);
     this.#moved = new MovedSweep(scope, isConsumed);
+    this.#stops = new ViewStops(scope);
+    this.#truncated = new TruncatedBuilds(scope);
     this.scope.signal.addEventListener('abort', this.close);
   }
 
@@ -80,11 +90,12 @@ export class Deriver implements EagerViews {
 
   /** The entries that eager views have yet to count. A build does not count, and neither does the scan after a start. */
   get eagerLag(): number {
-    let lag = 0;
-    for (const track of this.tracks ?? [])
-      if (track.hasCaughtUp && track.hasEagerView)
-        lag = Math.max(lag, this.scope.appliedIndex - track.countedIndex);
-    return lag;
+    const track = furthestBehind(this.#eagerTracks);
+    return track === undefined ? 0 : this.scope.appliedIndex - track.countedIndex;
+  }
+
+  get #eagerTracks(): Track[] {
+    return (this.tracks ?? []).filter((track) => track.hasCaughtUp && track.hasEagerView);
   }
 
   changesEagerView(entry: LogEntry): boolean {
@@ -99,7 +110,7 @@ export class Deriver implements EagerViews {
   async reduceEagerLag(lagMax: number, untilMs: number): Promise<void> {
     const { clock } = this.scope;
     while (this.eagerLag > lagMax && clock.monotonicMs() < untilMs)
-      await clock.scheduler.forCall('views', this.step(this.scope.appliedIndex));
+      await clock.scheduler.forCall('views', this.#advance(furthestBehind(this.#eagerTracks)!));
   }
 
   /** The share of the partition's past that each loaded view has counted, from 0 to 1. */
@@ -120,14 +131,26 @@ export class Deriver implements EagerViews {
       this.trackOf(view),
       this.isWanted(view, storedIds),
     );
-    const hasStopped = build.state !== 'unasked' && this.sources.failureOf(view) !== undefined;
+    const hasStopped = build.state !== 'unasked' && this.#failureOf(view) !== undefined;
     return hasStopped ? { ...build, state: 'stopped' } : build;
+  }
+
+  /** What keeps the view from answering, or from being complete. */
+  faultsOf(view: Derived): { stoppedBy: RingfoldError | undefined; isPartial: boolean } {
+    const record = this.scope.checkpoints().keepers.find(({ id }) => id === idOf(view));
+    return {
+      stoppedBy: this.#stops.failureOf(view),
+      isPartial: record !== undefined && isPartial(record) && needsAllEvents(view),
+    };
   }
 
   /** Brings the views up to the applied index, in at most `STEPS_MAX` steps. Returns false if work may be left. */
   async count(): Promise<boolean> {
     const index = this.scope.appliedIndex;
-    for (let steps = 0; steps < STEPS_MAX; steps++) if (!(await this.step(index))) return true;
+    for (let steps = 0; steps < STEPS_MAX; steps++) {
+      const done = await this.#step(index);
+      if (done !== 'step') return done === 'nothing';
+    }
     return false;
   }
 
@@ -153,29 +176,34 @@ export class Deriver implements EagerViews {
   /**
    * Counts until the view has passed all events up to `index`, which must be applied here.
    * @param untilMs on the monotonic clock
-   * @throws UNAVAILABLE when the view is still behind at `untilMs`; MODEL_OUTDATED
+   * @throws UNAVAILABLE when the view is still behind at `untilMs`; FOLD_FAILED or MODEL_OUTDATED if it has stopped
    */
   async reach(view: Derived, index: number, untilMs: number): Promise<CheckpointRecord> {
     const { viewVersions } = this.environment;
     if (!this.queried.has(view)) {
       this.queried.add(view);
-      // Wait for the step in progress, because it may load the tracks without this view.
-      await this.underWay?.catch(() => undefined);
-      if (this.trackOf(view) === undefined) this.unload();
+      if (!beginsUnasked(view) && this.trackOf(view) === undefined) this.unload();
     }
     for (;;) {
       const counted = this.counted(view, index);
       if (counted !== undefined) return counted;
       if (viewVersions.isRetired(view)) throw replaced(view);
       if (!viewVersions.hasLevel(view)) throw beingBuilt(view);
-      const outdated = this.sources.failureOf(view);
-      if (outdated !== undefined) throw outdated;
+      // A review that is in progress may have begun before `index`.
+      while (this.#stops.failureOf(view) !== undefined && !this.#stops.isReviewed(index))
+        await this.#reviewStops();
+      const failure = this.#failureOf(view);
+      if (failure !== undefined) throw failure;
       // A leader with a newer model may have dropped the view meanwhile. If so, forget the loaded progress, so that the
       // view is rebuilt.
       const record = this.trackOf(view)?.views.get(this.definitionOf(view));
       if (record !== undefined && !this.isStored(record)) this.unload();
-      if (this.scope.clock.monotonicMs() >= untilMs) throw beingBuilt(view);
-      await this.scope.clock.scheduler.forCall('views', this.step(index));
+      const { clock } = this.scope;
+      const leftMs = untilMs - clock.monotonicMs();
+      if (leftMs <= 0) throw beingBuilt(view);
+      const step = clock.scheduler.forCall('views', this.#stepFor(view));
+      // A step of an author's view may take long, for example for an append with many events.
+      await (isBuiltInViewVersion(view.version) ? step : within(clock, leftMs, step));
     }
   }
 
@@ -184,15 +212,12 @@ export class Deriver implements EagerViews {
    * @param lifetimes in the order of their keys; at least one
    */
   async compactTotals(projection: Projection, lifetimes: readonly KeyLifetime[]): Promise<void> {
-    while (this.underWay !== undefined) await this.underWay.catch(() => undefined);
-    await this.exclusively(async () => {
-      await this.trackOf(projection)?.amend(async (view, { number }) =>
-        view.kind === 'projection' && view === this.definitionOf(projection)
-          ? { totals: await compactedTotals(this.scope, number, view, lifetimes) }
-          : {},
-      );
-      return true;
-    });
+    const track = this.trackOf(projection);
+    const amendmentOf = async (view: Derived, { number }: CheckpointRecord) =>
+      view.kind === 'projection' && view === this.definitionOf(projection)
+        ? { totals: await compactedTotals(this.scope, number, view, lifetimes) }
+        : {};
+    if (track !== undefined) await this.#orUnload(track.amend(amendmentOf));
   }
 
   /** Stops the deriver. Queries that still wait for this deriver fail with UNAVAILABLE, and are repeated. */
@@ -202,110 +227,187 @@ export class Deriver implements EagerViews {
     this.unload();
   };
 
-  /** Takes one step towards `index`, or joins the step in progress. Returns false if there was nothing to do. */
-  private step(index: number): Promise<boolean> {
-    this.#wantedIndex = Math.max(this.#wantedIndex, index);
-    // Long work and waiting queries take turns. Otherwise a query would join each step of the job's round in vain.
-    return (
-      this.underWay ?? this.exclusively(() => this.stepOnce(this.#wasLongWork ? this.#wantedIndex : index))
-    );
+  /** Takes one step of the job towards `index`. A slow step ends the round, so that the next one serves the others first. */
+  async #step(index: number): Promise<'step' | 'slow step' | 'nothing'> {
+    if (!this.#stops.isReviewed(index)) await this.#reviewStops();
+    const tracks = this.#loadedTracks();
+    if (tracks === undefined) return await this.#load().then(() => 'step');
+    const behind = tracks.filter((track) => track.isBehind(index));
+    const quick = furthestBehind(behind.filter((track) => !track.needsScan && !track.hasSlowView));
+    if (quick !== undefined) return await this.#advance(quick).then(() => 'step');
+    if (this.#unchecked.length > 0) return await this.#check(this.#unchecked[0]!).then(() => 'step');
+    const [long] = behind.filter((track) => this.#inFrontOf(track) === track);
+    if (long !== undefined && !this.#isSweepNext) {
+      this.#isSweepNext = this.#moved.hasWork;
+      // Long works take turns.
+      tracks.push(...tracks.splice(tracks.indexOf(long), 1));
+      await this.#advance(long);
+      return long.hasSlowView ? 'slow step' : 'step';
+    }
+    this.#isSweepNext = false;
+    const hasWorked = await this.#orUnload(this.#tidyUp(tracks, long === undefined));
+    // A query for another view may have unloaded the tracks meanwhile.
+    return hasWorked || long !== undefined || this.tracks !== tracks ? 'step' : 'nothing';
   }
 
-  private exclusively(work: () => Promise<boolean>): Promise<boolean> {
-    this.underWay = work()
-      .catch((thrown: unknown) => {
-        // Start again from the saved checkpoints. A feed may have passed events whose changes were not saved.
-        this.unload();
-        throw thrown;
-      })
-      .finally(() => {
-        if (this.isClosed || this.tracks?.some(({ isOvertaken }) => isOvertaken)) this.unload();
-        this.underWay = undefined;
-      });
-    return this.underWay;
+  /** Saves idle tracks, or deletes some rows. Returns false if there was nothing to do. */
+  async #tidyUp(tracks: readonly Track[], isCaughtUp: boolean): Promise<boolean> {
+    const resting = tracks.filter((track) => track.isCaughtUp && !track.isBusy);
+    const isDue = (track: Track) =>
+      this.#hasRetiredRows || (track.isUnsaved && (this.isSettling || track.isIdle));
+    if (resting.some(isDue)) {
+      this.#hasRetiredRows = false;
+      await Track.saveTogether(resting);
+      return true;
+    }
+    return (await this.#moved.step(tracks)) || (isCaughtUp && (await this.deleteExpired(tracks)));
   }
 
-  private async stepOnce(index: number): Promise<boolean> {
+  /** Takes the step that brings a view forward. */
+  #stepFor(view: Derived): Promise<void> {
+    if (this.#loadedTracks() === undefined) return this.#load();
+    if (this.#unchecked.includes(view)) return this.#check(view);
+    const track = this.trackOf(view);
+    if (track !== undefined) return this.#advance(this.#inFrontOf(track));
+    this.unload();
+    return this.#load();
+  }
+
+  /** A build does not begin while another one of its lane runs, so that all views that wait share the next pass. */
+  #inFrontOf(track: Track): Track {
+    if (track.progress > 0 || track.readIndex > 0) return track;
+    const isRunning = (other: Track) =>
+      other.readIndex === 0 && other.progress > 0 && other.lane === track.lane;
+    return this.tracks?.find(isRunning) ?? track;
+  }
+
+  /** Undefined if the tracks must be loaded. @throws if the deriver has ended */
+  #loadedTracks(): Track[] | undefined {
     this.scope.check();
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the views are being loaded again; try again');
     if (this.loadedRevision !== this.environment.viewVersions.revision) this.unload();
-    this.tracks ??= await this.load();
-    const { tracks } = this;
-    const track = this.nextTrack(tracks, index);
-    this.#wasLongWork = track?.needsScan ?? true;
-    if (track?.needsScan === false) {
-      await this.advance(track);
-      return true;
-    }
-    if (track !== undefined && !this.#isSweepNext) {
-      this.#isSweepNext = this.#moved.hasWork;
-      await this.advanceInTurn(track);
-      return true;
-    }
-    this.#isSweepNext = false;
-    if ((await this.#moved.step(tracks)) || track !== undefined) return true;
-    // A query for another view may have unloaded the tracks meanwhile.
-    return this.tracks !== tracks || (await this.deleteExpired(tracks));
+    return this.tracks;
   }
 
-  private advanceInTurn(track: Track): Promise<void> {
-    return this.environment.scanSteps.run(async () => {
-      // The track may have been closed while it waited.
-      if (!this.tracks?.includes(track)) return;
+  /** Starts the work, or joins it if it is in progress. */
+  #join(key: Track | Derived | 'load' | 'review', start: () => Promise<void>): Promise<void> {
+    let work = this.#underWay.get(key);
+    if (work === undefined) {
+      work = start().finally(() => this.#underWay.delete(key));
+      this.#underWay.set(key, work);
+    }
+    return work;
+  }
+
+  async #orUnload<Result>(work: Promise<Result>): Promise<Result> {
+    try {
+      return await work;
+    } catch (thrown) {
+      // Start again from the saved checkpoints. A feed may have passed events whose changes were not saved.
+      this.unload();
+      throw thrown;
+    } finally {
+      if (this.tracks?.some(({ isOvertaken }) => isOvertaken)) this.unload();
+    }
+  }
+
+  #advance(track: Track): Promise<void> {
+    const advanceScan = async () => {
       this.#meter.recordStep(track);
-      await this.advance(track);
+      await track.advance();
+    };
+    return this.#join(track, async () => {
+      // A slow view would keep its permit from the other builds. It reads few events in a step anyway.
+      const scan = () => (track.hasSlowView ? advanceScan() : this.environment.scanSteps.run(advanceScan));
+      const step = (track.needsScan ? scan() : track.advance()).then(
+        () => track.stop && this.#recordStop(track.stop),
+        (thrown) => this.#recordUnknownEvent(track, thrown),
+      );
+      await this.#orUnload(step);
+      this.joinTracks(track);
     });
   }
 
-  private async advance(track: Track): Promise<void> {
-    try {
-      await track.advance();
-    } catch (thrown) {
-      if (track.unknownEvent === undefined) throw thrown;
-      // The model does not know an event. Stop only the views of that event's aggregate.
-      const { aggregateType } = track.unknownEvent;
-      const error = stoppedBy(aggregateType, track.unknownEvent.error);
-      this.sources.recordOutdated(track.context, aggregateType, error);
-      // Report no failure for the previous model, which is expected to stop at the second step of a rollout.
-      if (track.isPrevious) return this.unload();
-      for (const view of track.views.keys())
-        if (view.aggregateType === aggregateType) this.environment.viewProblems.recordFailure(view, error);
-      return this.unload();
-    }
-    if (track.isOvertaken) this.unload();
-    else this.joinTracks(track.context);
+  #recordStop(stop: Stop): void {
+    this.#stops.add(stop);
+    this.environment.viewProblems.recordStop(stop.view);
+    this.unload();
   }
 
-  private async load(): Promise<Track[]> {
-    await this.scope.readIndex();
+  /** Stops only the views of an aggregate with an event that the model does not know. Rethrows any other failure. */
+  #recordUnknownEvent(track: Track, thrown: unknown): void {
+    if (track.unknownEvent === undefined) throw thrown;
+    const { aggregateType } = track.unknownEvent;
+    const error = stoppedBy(aggregateType, track.unknownEvent.error);
+    this.sources.recordOutdated(track.context, aggregateType, error);
+    // Report no failure for the previous model, which is expected to stop at the second step of a rollout.
+    const stopped = (this.tracks ?? [track]).filter(({ context }) => context === track.context);
+    for (const view of track.isPrevious ? [] : stopped.flatMap(({ views }) => [...views.keys()]))
+      if (view.aggregateType === aggregateType) this.environment.viewProblems.recordFailure(view, error);
+    this.unload();
+  }
+
+  #failureOf(view: Derived): RingfoldError | undefined {
+    return this.sources.failureOf(view) ?? this.#stops.failureOf(view);
+  }
+
+  #reviewStops(): Promise<void> {
+    return this.#join('review', () => this.#stops.review(() => this.unload()));
+  }
+
+  #check(view: Derived): Promise<void> {
+    return this.#join(view, async () => {
+      const stop = await this.#truncated.check(view);
+      if (stop === undefined) this.unload();
+      else this.#recordStop(stop);
+    });
+  }
+
+  #load(): Promise<void> {
+    return this.#join('load', async () => {
+      const { model, viewVersions } = this.environment;
+      await this.#unloading;
+      await this.scope.readIndex();
+      const isWorking = (view: Derived) => this.#failureOf(view) === undefined && viewVersions.isKept(view);
+      const unloading = this.#unloading;
+      const unchecked = await this.#truncated.unchecked(viewsOf(model).filter(isWorking));
+      // A stop may have ended meanwhile, and its view is not checked.
+      if (this.isClosed || unloading !== this.#unloading) return;
+      this.#unchecked = unchecked;
+      this.tracks = this.#openTracks((view) => isWorking(view) && !unchecked.includes(view));
+    });
+  }
+
+  #openTracks(isReady: (view: Derived) => boolean): Track[] {
     const { model, viewProblems, viewVersions } = this.environment;
     const records = new Map(this.scope.checkpoints().keepers.map((record) => [record.id, record]));
     for (const [view] of viewVersions.outgoing) if (!records.has(idOf(view))) viewVersions.retire(view);
     this.loadedRevision = viewVersions.revision;
-    this.#hasRetiredRows = viewsOf(model).some(
-      (view) => viewVersions.isRetired(view) && records.has(idOf(view)),
-    );
     const places = new Map<string, { context: DeriveContext; cursor: Cursor; views: Track['views'] }>();
-    for (const view of viewsOf(model)) {
-      if (this.sources.failureOf(view) !== undefined || !viewVersions.isKept(view)) continue;
+    for (const view of viewsOf(model).filter(isReady)) {
       const record = records.get(idOf(view));
       const isBuiltIn = isBuiltInViewVersion(view.version);
       if (record === undefined && !this.isWanted(view, records.keys())) continue;
-      if (record !== undefined && !isBuiltIn && record.fingerprint !== view.fingerprint)
+      if (record !== undefined && !isBuiltIn && definedFingerprint(record) !== view.fingerprint)
         viewProblems.recordChanged(view);
       const { definition, context } = this.sources.of(view);
       const cursor = record === undefined ? BEGINNING : decodeCursor(record.cursor);
-      const name = `${context.model === model} ${latin1Text(encodeCursor(cursor))}`;
+      const name = `${laneOf(definition, context)} ${latin1Text(encodeCursor(cursor))}`;
       const place = places.get(name) ?? { context, cursor, views: new Map() };
       place.views.set(definition, record);
       places.set(name, place);
     }
     this.hasBegun ||= places.size > 0;
-    return [...places.values()].map(({ context, cursor, views }) => new Track(context, views, cursor));
+    const tracks = [...places.values()].map(
+      ({ context, cursor, views }) => new Track(context, views, cursor),
+    );
+    this.#hasRetiredRows = tracks.some((track) => track.replacedVersions().length > 0);
+    return tracks;
   }
 
   private unload(): void {
-    for (const track of this.tracks ?? []) track.close();
+    const closing = (this.tracks ?? []).map((track) => track.close());
+    this.#unloading = Promise.all([this.#unloading, ...closing]).then(() => undefined);
     this.tracks = undefined;
   }
 
@@ -328,28 +430,14 @@ export class Deriver implements EagerViews {
     return this.sources.of(view).definition;
   }
 
-  private nextTrack(tracks: readonly Track[], index: number): Track | undefined {
-    const behind = tracks.filter((track) => track.isBehind(index));
-    // The track that is furthest ahead goes first. So a new view does not delay the others, and all views that wait for
-    // a build to end share the next one.
-    const isAhead = (one: Track, other: Track) =>
-      (one.readIndex - other.readIndex || one.progress - other.progress) > 0;
-    if (behind.length > 0) return behind.reduce((one, other) => (isAhead(other, one) ? other : one));
-    if (this.#hasRetiredRows) {
-      this.#hasRetiredRows = false;
-      return tracks[0];
-    }
-    // Saving one track leaves the others unsaved. In a rollout they cannot be joined, and would take turns for ever.
-    const isDue = (track: Track) => track.isIdle && (tracks.length === 1 || track.mayHaveUnsavedEvents);
-    return tracks.find((track) => track.isUnsaved && (this.isSettling || isDue(track)));
-  }
-
-  private joinTracks(context: DeriveContext): void {
+  private joinTracks(track: Track): void {
     const tracks = this.tracks ?? [];
-    const [first, ...others] = tracks.filter((track) => track.isCaughtUp && track.context === context);
-    for (const other of others) {
-      if (other.readIndex !== first!.readIndex) continue;
-      first!.absorb(other);
+    const isResting = (one: Track) => one.isCaughtUp && !one.isBusy && !one.isOvertaken;
+    if (!tracks.includes(track) || !isResting(track)) return;
+    for (const other of tracks.filter((one) => one !== track && isResting(one) && !this.#underWay.has(one))) {
+      if (other.readIndex !== track.readIndex || track.lane === undefined || other.lane !== track.lane)
+        continue;
+      track.absorb(other);
       tracks.splice(tracks.indexOf(other), 1);
     }
   }
@@ -373,6 +461,12 @@ export class Deriver implements EagerViews {
     }
     return false;
   }
+}
+
+function furthestBehind(tracks: readonly Track[]): Track | undefined {
+  let last: Track | undefined;
+  for (const track of tracks) if (last === undefined || track.countedIndex < last.countedIndex) last = track;
+  return last;
 }
 
 function stoppedBy(aggregateType: string, cause: RingfoldError): RingfoldError {

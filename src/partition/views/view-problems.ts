@@ -4,10 +4,12 @@ import { LIMITS } from '../../core/limits.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
 import type { Index, Projection } from '../../core/model/view-types.js';
 import type { Logger } from '../../ports/logger.js';
+import type { LeftOut } from './read-keys.js';
 
 type View = Index | Projection;
 type Problems = Pick<DerivedStatus, 'failures' | 'lastFailure' | 'isChanged' | 'slowestMs'>;
 
+const REASONS_MAX = 16;
 const NO_PROBLEMS: Problems = { failures: 0, lastFailure: '', isChanged: false, slowestMs: 0 };
 
 /**
@@ -18,29 +20,55 @@ export class ViewProblems {
   private readonly logger: Logger;
   private readonly byView = new Map<View, Problems>();
   private readonly withMergedRuns = new Set<View>();
+  /** For each index, why it has left out some customers. */
+  readonly #reasons = new Map<View, Map<string, string>>();
+  readonly #stopped = new Set<View>();
 
   constructor(logger: Logger) {
     this.logger = logger;
   }
 
-  /** The views that have problems. */
-  get views(): View[] {
-    return [...this.byView.keys()];
+  /** @param leftOut the customers that the view's rows mark, in each partition */
+  of(view: View, leftOut: readonly LeftOut[] = []): Problems {
+    const known = this.byView.get(view) ?? NO_PROBLEMS;
+    if (leftOut.length === 0) return known;
+    const reasons = leftOut.map(({ customerId }) => this.#reasons.get(view)?.get(customerId));
+    return {
+      ...known,
+      failures: leftOut.reduce((sum, { count }) => sum + count, known.failures),
+      lastFailure:
+        reasons.find((reason) => reason !== undefined) ??
+        `the model has failed for customer '${leftOut[0]!.customerId}', and \`ringfold rehearse\` says why`,
+    };
   }
 
-  of(view: View): Problems {
-    return this.byView.get(view) ?? NO_PROBLEMS;
+  /** An index has left out a customer or an event, and its rows have a mark for that. */
+  recordLeftOut(index: View, customerId: string, error: RingfoldError): void {
+    const reasons = this.#reasons.get(index) ?? new Map<string, string>();
+    if (reasons.size === 0) this.#warnOfFailure(index, error);
+    if (reasons.size < REASONS_MAX || reasons.has(customerId)) reasons.set(customerId, error.message);
+    this.#reasons.set(index, reasons);
   }
 
-  /** A function of the view failed for an event or a customer, which is left out. */
+  /** A failure that no row records, so that only this node knows of it, until it restarts. */
   recordFailure(view: View, error: RingfoldError): void {
     const known = this.of(view);
     this.byView.set(view, { ...known, failures: known.failures + 1, lastFailure: error.message });
-    if (known.failures > 0) return;
+    if (known.failures === 0) this.#warnOfFailure(view, error);
+  }
+
+  #warnOfFailure(view: View, error: RingfoldError): void {
     this.warn(
       view,
       `left out an event or a customer: ${messageForLog(error)}. \`ringfold status\` has the details`,
     );
+  }
+
+  /** The view cannot go on in some partition. Its deriver has the reason, which names a customer. */
+  recordStop(view: View): void {
+    if (this.#stopped.has(view)) return;
+    this.#stopped.add(view);
+    this.warn(view, 'has stopped, so its reads fail. `ringfold status` has the details');
   }
 
   /** An event's keys have displaced a customer's oldest ones. */

@@ -22,6 +22,8 @@ export interface PartitionBuild {
   readonly sharePerMs: number;
   /** The appends that a built view has not counted. Infinite if it must scan the store for them. */
   readonly appendsBehind: number;
+  /** For how long a built view has been working through a backlog. */
+  readonly behindMs: number;
 }
 
 /** What the meter reads of a track (`view-track.ts`). */
@@ -30,6 +32,7 @@ interface Track {
   readonly progress: number;
   readonly readIndex: number;
   readonly countedIndex: number;
+  readonly behindMs: number;
 }
 
 /** Measures the builds of one deriver. */
@@ -54,7 +57,7 @@ export class BuildMeter {
     if (stored !== undefined && stored.fromIndex > 0) {
       const appendsBehind =
         tail.countAfter(track?.countedIndex ?? stored.fromIndex) ?? Number.POSITIVE_INFINITY;
-      return { state: 'built', share: 1, sharePerMs: 0, appendsBehind };
+      return { state: 'built', share: 1, sharePerMs: 0, appendsBehind, behindMs: track?.behindMs ?? 0 };
     }
     // A track that has ended its pass may scan again before it saves.
     const tracked = track && (track.readIndex > 0 ? 1 : track.progress);
@@ -63,7 +66,7 @@ export class BuildMeter {
     const elapsedMs = start === undefined ? 0 : clock.monotonicMs() - start.atMs;
     const sharePerMs = elapsedMs < MEASURED_MS_MIN ? 0 : Math.max(0, share - start!.share) / elapsedMs;
     const state = isWanted || stored !== undefined ? 'building' : 'unasked';
-    return { state, share, sharePerMs, appendsBehind: 0 };
+    return { state, share, sharePerMs, appendsBehind: 0, behindMs: 0 };
   }
 }
 

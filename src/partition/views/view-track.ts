@@ -1,21 +1,22 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
-import { canRead, viewsOf } from '../../core/model/rollout.js';
+import { canRead, sameViewIn, viewsOf } from '../../core/model/rollout.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { hasSharedTotals } from '../../core/stream/checkpoints-chunk.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
-import { assert } from '../../lib/assert.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 import { CursorFeed, type FedEvent } from '../feed/cursor-feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { type ExpectRows, withRows } from '../rows/prefetch-rows.js';
-import { isIndex } from '../write/apply-checkpoint-changes.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
 import type { Sweep } from './stale-rows.js';
+import { isBuiltInIndexId, isEarlierVersion } from './view-ids.js';
 import { countedShare } from './view-progress.js';
+import type { Stop } from './view-stops.js';
 
 /** The checkpoint is saved after this many steps that changed no row. */
 const UNSAVED_STEPS_MAX = 8;
@@ -25,16 +26,30 @@ const IDLE_MS = 1000;
 /** Changes to the rows of one view that no event has caused. */
 export type Amendment = Partial<Pick<CheckpointChange, 'customers' | 'totals'>>;
 
-/** Views that stand at the same cursor, and so share one feed and one log entry per step. */
+/**
+ * Only views of one lane share a track. So the built-in indexes never wait for an author's view, and no view waits for a
+ * slow one.
+ */
+export function laneOf(view: Derived, { model, environment }: DeriveContext): string {
+  const kind = isBuiltInViewVersion(view.version) ? 'built-in' : 'own';
+  return `${model === environment.model} ${environment.slowViews.has(view) ? idOf(view) : kind}`;
+}
+
+/**
+ * Views that stand at the same cursor, and so share one feed and one log entry per step. A track does one thing at a
+ * time, while the other tracks of its partition go on.
+ */
 export class Track {
   /** Each view with its saved checkpoint, if it has one yet. */
   readonly views: Map<Derived, CheckpointRecord | undefined>;
   /** All events up to this index are counted, and the rows that they changed are applied. */
   countedIndex: number;
-  /** Another leader has moved a checkpoint, or a removal has spoilt a step, so the track must be loaded again. */
+  /** A checkpoint was moved by somebody else, or a step was given up. The track must be loaded again. */
   isOvertaken = false;
   /** Set when a step has met an event that this node's model does not know. */
   unknownEvent: { aggregateType: string; error: RingfoldError } | undefined;
+  /** Set when a step has met an event that one of the projections cannot count. */
+  stop: Stop | undefined;
   /** The sweep of expired totals, while one runs. */
   expirySweep: Sweep | undefined;
   /** When the last such sweep ended. */
@@ -46,6 +61,10 @@ export class Track {
   private savedIndex: number;
   private unsavedSteps = 0;
   private changedAtMs: number;
+  readonly #lock = new Semaphore(1);
+  #isClosed = false;
+  /** The index that was applied when the track last began to work through a backlog, and the time of that. */
+  #backlog: { readonly toIndex: number; readonly sinceMs: number } | undefined;
 
   constructor(context: DeriveContext, views: Map<Derived, CheckpointRecord | undefined>, cursor: Cursor) {
     this.context = context;
@@ -72,6 +91,25 @@ export class Track {
     return this.context.model === this.context.environment.model.previous;
   }
 
+  /** Undefined if a view has turned out slow, and must leave. */
+  get lane(): string | undefined {
+    const lanes = new Set([...this.views.keys()].map((view) => laneOf(view, this.context)));
+    return lanes.size === 1 ? [...lanes][0] : undefined;
+  }
+
+  get hasSlowView(): boolean {
+    for (const view of this.views.keys()) if (this.context.environment.slowViews.has(view)) return true;
+    return false;
+  }
+
+  get isBusy(): boolean {
+    return !this.#lock.isIdle;
+  }
+
+  get behindMs(): number {
+    return this.#backlog === undefined ? 0 : this.context.scope.clock.monotonicMs() - this.#backlog.sinceMs;
+  }
+
   get hasEagerView(): boolean {
     for (const { isEager } of this.views.keys()) if (isEager) return true;
     return false;
@@ -94,19 +132,35 @@ export class Track {
     return this.savedIndex < this.context.scope.appliedIndex;
   }
 
-  get mayHaveUnsavedEvents(): boolean {
-    return this.context.scope.tail.countAfter(this.savedIndex) !== 0;
-  }
-
   get isIdle(): boolean {
     return this.context.scope.clock.monotonicMs() - this.changedAtMs >= IDLE_MS;
   }
 
   /** Counts the next events. If there are none, saves the checkpoint. */
-  async advance(): Promise<void> {
+  advance(): Promise<void> {
+    return this.#exclusively(() => this.#advance(), undefined);
+  }
+
+  /**
+   * Saves the checkpoints of tracks that have caught up, in one entry. With an entry each, every save would leave the
+   * other tracks unsaved.
+   */
+  static async saveTogether(tracks: readonly Track[]): Promise<void> {
+    const save = async () => {
+      const ready = tracks.filter((track) => track.isCaughtUp);
+      const changes = ready.flatMap(({ views }) =>
+        [...views].map(([view, record]) => noChangeOf(view, record)),
+      );
+      if (ready.length > 0) await Track.#save(ready, changes, ready[0]!.readIndex);
+    };
+    await tracks.reduce((inner, track) => () => track.#exclusively(inner, undefined), save)();
+  }
+
+  async #advance(): Promise<void> {
     const { scope } = this.context;
     const derivedAtIndex = scope.appliedIndex;
     const wasCaughtUp = this.isCaughtUp;
+    this.#backlog ??= { toIndex: derivedAtIndex, sinceMs: scope.clock.monotonicMs() };
     const cacheUse = this.needsScan ? 'peek' : 'fill';
     const events = await this.readWholeAppends();
     // A removal may precede later events, and an entry derived at this index would hide it.
@@ -117,41 +171,60 @@ export class Track {
     const loading = this.needsScan ? undefined : scope.preload(expect);
     if (loading !== undefined) await loading;
     const changes = await withRows(scope, () => this.derive(events, newStep(), derivedAtIndex), expect);
+    if (changes === undefined || this.#isClosed) return;
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
     const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
     this.unsavedSteps++;
-    const save = () => this.save(changes, derivedAtIndex);
+    const save = () => Track.#save([this], changes, derivedAtIndex);
     if (changes.some((change) => hasSharedTotals(change) && changesRows(change))) {
       if (!(await scope.countFence.save(scope, events, derivedAtIndex, save))) this.isOvertaken = true;
     } else if (hasChanges || wasCaughtUp || this.unsavedSteps >= UNSAVED_STEPS_MAX) await save();
     if (!this.isOvertaken) this.countedIndex = this.readIndex;
     this.hasCaughtUp ||= !this.needsScan;
+    if (this.countedIndex >= this.#backlog.toIndex) this.#backlog = undefined;
   }
 
   /** Changes rows without moving the cursor. Returns false if `amendmentOf` found nothing to change. */
-  async amend(
-    amendmentOf: (view: Derived, record: CheckpointRecord) => Promise<Amendment>,
-  ): Promise<boolean> {
-    // Take the index before reading, so that changes for a customer who is removed meanwhile are dropped.
-    const derivedAtIndex = this.context.scope.appliedIndex;
-    const changes: CheckpointChange[] = [];
-    for (const [view, record] of this.views)
-      changes.push({ ...noChangeOf(view, record), ...(record && (await amendmentOf(view, record))) });
-    if (!changes.some(changesRows)) return false;
-    await this.save(changes, derivedAtIndex);
-    return true;
+  amend(amendmentOf: (view: Derived, record: CheckpointRecord) => Promise<Amendment>): Promise<boolean> {
+    return this.#exclusively(async () => {
+      // Take the index before reading, so that changes for a customer who is removed meanwhile are dropped.
+      const derivedAtIndex = this.context.scope.appliedIndex;
+      const changes: CheckpointChange[] = [];
+      for (const [view, record] of this.views)
+        changes.push({ ...noChangeOf(view, record), ...(record && (await amendmentOf(view, record))) });
+      if (!changes.some(changesRows)) return false;
+      await Track.#save([this], changes, derivedAtIndex);
+      return true;
+    }, true);
   }
 
   /** Takes over the views of a track that stands at the same cursor. */
   absorb(other: Track): void {
     for (const [view, record] of other.views) this.views.set(view, record);
     this.savedIndex = Math.min(this.savedIndex, other.savedIndex);
-    other.close();
+    void other.close();
     this.restartAt(this.feed.cursor);
   }
 
-  close(): void {
+  /** A step in progress ends at its next event, and saves nothing. Resolves when it has. */
+  close(): Promise<void> {
+    this.#isClosed = true;
     this.feed.close();
+    return this.#lock.run(async () => this.feed.close());
+  }
+
+  /** After a step that has failed or was given up, the feed has passed events that were not counted. So the track closes. */
+  #exclusively<Result>(work: () => Promise<Result>, ifClosed: Result): Promise<Result> {
+    return this.#lock.run(async () => {
+      this.isOvertaken ||= this.#isClosed;
+      if (this.isOvertaken) return ifClosed;
+      try {
+        return await work();
+      } catch (thrown) {
+        this.#isClosed = true;
+        throw thrown;
+      }
+    });
   }
 
   /** Reads one step and the rest of its last append, because readers see an append whole or not at all. */
@@ -176,19 +249,28 @@ export class Track {
     return true;
   }
 
-  /** Returns what the events change. Events that do not fit into one entry are left to the next step. */
+  /**
+   * Returns what the events change, or undefined if the step is given up. Events that do not fit into one entry are left
+   * to the next step.
+   */
   private async derive(
     events: readonly FedEvent[],
     step: DeriveStep,
     readAtIndex: number,
-  ): Promise<CheckpointChange[]> {
+  ): Promise<CheckpointChange[] | undefined> {
     const { scope } = this.context;
+    const { slowViews } = this.context.environment;
     const commits = commitsOfStreams(events);
     for (let at = 0; at < events.length; at++) {
       const { event, after } = events[at]!;
       if (this.isPrevious) this.checkReadable(event);
       if (!step.isOfInterest(event)) continue;
       if (scope.slice.isOver) await scope.nextSlice();
+      while (slowViews.restMsOf(this.views) > 0 && !this.#mustGiveUp) {
+        await scope.sleep(slowViews.restMsOf(this.views));
+        await scope.nextSlice();
+      }
+      if (this.#mustGiveUp) return this.#giveUp();
       try {
         // Commits from before a redaction must not be folded into the cache.
         const added = step.add(event, scope.lastRedactionIndex > readAtIndex ? [] : commits[at]!);
@@ -199,12 +281,25 @@ export class Track {
           this.unknownEvent = { aggregateType: event.aggregateType, error };
         throw error;
       }
+      if (step.stop !== undefined) {
+        this.stop = { ...step.stop, readAtIndex };
+        return this.#giveUp();
+      }
       if (!step.isFull || at === events.length - 1) continue;
       if (isAmidAppend(after) && !step.isOverfull) continue;
       this.restartAt(after);
       break;
     }
     return step.result();
+  }
+
+  get #mustGiveUp(): boolean {
+    return this.#isClosed || (this.views.size > 1 && this.hasSlowView);
+  }
+
+  #giveUp(): undefined {
+    this.isOvertaken = true;
+    return undefined;
   }
 
   private checkReadable(event: FedEvent['event']): void {
@@ -219,33 +314,56 @@ export class Track {
     throw error;
   }
 
-  private async save(keepers: CheckpointChange[], derivedAtIndex: number): Promise<void> {
-    const { scope } = this.context;
-    const { cursor } = this.feed;
-    const dropped = cursor.scan === undefined ? this.replacedVersions() : [];
-    if (!(await saveCheckpoints(scope, cursor, { keepers, derivedAtIndex, dropped }))) {
-      this.isOvertaken = true;
-      return;
-    }
+  /** @param tracks they stand at the same cursor */
+  static async #save(
+    tracks: readonly Track[],
+    keepers: CheckpointChange[],
+    derivedAtIndex: number,
+  ): Promise<void> {
+    const { scope } = tracks[0]!.context;
+    const { cursor } = tracks[0]!.feed;
+    const dropped = cursor.scan === undefined ? tracks.flatMap((track) => track.replacedVersions()) : [];
+    const isSaved = await saveCheckpoints(scope, cursor, {
+      keepers,
+      derivedAtIndex,
+      dropped: [...new Set(dropped)],
+    });
     const records = new Map(scope.checkpoints().keepers.map((record) => [record.id, record]));
-    for (const view of this.views.keys()) this.views.set(view, records.get(idOf(view)));
-    const [record] = this.views.values();
-    assert(record !== undefined, 'a view has a checkpoint once it is saved');
-    this.savedIndex = decodeCursor(record.cursor).fromIndex;
+    for (const track of tracks) {
+      if (isSaved) track.#recordSaved(records, keepers);
+      else track.isOvertaken = true;
+    }
+  }
+
+  #recordSaved(records: ReadonlyMap<string, CheckpointRecord>, keepers: readonly CheckpointChange[]): void {
+    for (const view of this.views.keys()) {
+      const id = idOf(view);
+      const record = records.get(id);
+      // Another entry may have changed or dropped the checkpoint just after the save.
+      if (record?.counter !== keepers.find((change) => change.id === id)!.counter + 1) {
+        this.isOvertaken = true;
+        return;
+      }
+      this.views.set(view, record);
+      this.savedIndex = decodeCursor(record.cursor).fromIndex;
+    }
     this.unsavedSteps = 0;
-    this.changedAtMs = scope.clock.monotonicMs();
+    this.changedAtMs = this.context.scope.clock.monotonicMs();
   }
 
   /**
    * The ids of earlier versions of the track's views, unless the node still keeps them. Also those of the built-in
    * indexes that the model has replaced: they would hold up retention, and keep former keys.
    */
-  private replacedVersions(): string[] {
+  replacedVersions(): string[] {
     const { scope, environment } = this.context;
     const { model, viewVersions } = environment;
     const known = new Set(viewsOf(model).flatMap((view) => (viewVersions.isRetired(view) ? [] : idOf(view))));
     const isReplaced = (id: string) =>
-      isBuiltInId(id) || [...this.views.keys()].some((view) => isEarlierVersion(id, view));
+      isBuiltInIndexId(id) ||
+      [...this.views.keys()].some(
+        (view) => isEarlierVersion(id, view) && viewVersions.mayReplace(sameViewIn(model, view) ?? view),
+      );
     return scope
       .checkpoints()
       .keepers.map(({ id }) => id)
@@ -264,18 +382,6 @@ export class Track {
     const eventTypes = this.isPrevious ? new Set<string>() : filter.eventTypes;
     return new CursorFeed(scope, environment.model, { ...filter, eventTypes }, cursor);
   }
-}
-
-export function isEarlierVersion(id: string, { kind, name, version }: Derived): boolean {
-  return id.startsWith(`${kind}/${name}/`) && versionIn(id) < version;
-}
-
-function isBuiltInId(id: string): boolean {
-  return isIndex({ id }) && isBuiltInViewVersion(versionIn(id));
-}
-
-function versionIn(id: string): number {
-  return Number(id.slice(id.lastIndexOf('/') + 1));
 }
 
 function changesRows({ customers, totals }: CheckpointChange): boolean {

@@ -3,12 +3,17 @@
  * From that level on it is built beside the old one, which answers until the new one is complete in the whole cluster.
  *
  * Both versions are right as long as they are stored, so nodes need not agree on the moment, and nothing is recorded.
+ *
+ * An author's earlier version keeps its rows until then too, because the new one may stop in another partition.
  */
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
+import { LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import { viewsOf } from '../../core/model/rollout.js';
 import type { Index, Projection } from '../../core/model/view-types.js';
+import { WakeUp } from '../../lib/async/wake-up.js';
 
 type View = Index | Projection;
 
@@ -17,6 +22,11 @@ export class ViewVersions {
   /** The new version of each view that is being replaced. */
   readonly #successors = new Map<View, View>();
   readonly #retired = new Set<View>();
+  /** Views of the author that have an earlier version in some partition here. True: complete in the whole cluster. */
+  readonly #replacing = new Map<View, boolean>();
+  #completeCount = 0;
+  /** Rung when `awaited` gains a view. */
+  readonly wakeUp = new WakeUp();
   readonly #featureLevel: () => number;
 
   constructor(model: Model, featureLevel: () => number) {
@@ -30,12 +40,41 @@ export class ViewVersions {
 
   /** Grows whenever the kept views change. */
   get revision(): number {
-    return this.#featureLevel() + this.#retired.size;
+    return this.#featureLevel() + this.#retired.size + this.#completeCount;
   }
 
   /** The old versions that are not retired yet, each with its successor. */
   get outgoing(): [view: View, successor: View][] {
     return [...this.#successors].filter(([view]) => !this.#retired.has(view));
+  }
+
+  /** The views that must be complete in the whole cluster before their earlier versions go. */
+  get awaited(): View[] {
+    const own = [...this.#replacing].flatMap(([view, isComplete]) => (isComplete ? [] : view));
+    return [...this.outgoing.map(([, successor]) => successor), ...own];
+  }
+
+  /** The keys of a customer or an event that an index leaves out. An older node would return the mark in searches. */
+  get leftOutKeys(): Uint8Array[] {
+    return this.#featureLevel() >= FEATURE_LEVELS.leftOutKeys ? [LEFT_OUT_KEY] : [];
+  }
+
+  /** Whether the stored rows of the view's earlier versions may go. If not, the view is awaited from now on. */
+  mayReplace(view: View): boolean {
+    if (isBuiltInViewVersion(view.version)) return true;
+    if (!this.#replacing.has(view)) {
+      this.#replacing.set(view, false);
+      this.wakeUp.ring();
+    }
+    return this.#replacing.get(view)!;
+  }
+
+  /** @param view one of `awaited` */
+  recordComplete(view: View): void {
+    for (const [earlier, successor] of this.outgoing) if (successor === view) this.retire(earlier);
+    if (!this.#replacing.has(view)) return;
+    this.#replacing.set(view, true);
+    this.#completeCount++;
   }
 
   hasLevel({ fromLevel = 0 }: View): boolean {

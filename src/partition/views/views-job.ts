@@ -21,9 +21,18 @@ import type { Job } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
-import type { Derived, ViewEnvironment } from './derive-step.js';
+import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import type { IsConsumed } from './moved-sweep.js';
-import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
+import {
+  countByRow,
+  countByScan,
+  findOne,
+  type LeftOut,
+  listCustomers,
+  readLeftOut,
+  readPostings,
+  readTotals,
+} from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
 import { Deriver } from './view-deriver.js';
 import { beingBuilt, isBuilt, type PartitionBuild } from './view-progress.js';
@@ -184,11 +193,26 @@ export class ViewsJob implements Job {
     return this.latest?.progress() ?? new Map();
   }
 
+  /** The faults of these views in this partition. Undefined if the copy does not serve. */
+  faults(views: readonly Derived[]): ReturnType<Deriver['faultsOf']>[] | undefined {
+    return this.#ifServing((deriver) => views.map((view) => deriver.faultsOf(view)));
+  }
+
+  /** The customers that an index has left out here. @throws NOT_OWNER, UNAVAILABLE */
+  async leftOut(index: Index): Promise<LeftOut | undefined> {
+    const scope = new PartitionScope(this.copy);
+    const record = scope.checkpoints().keepers.find(({ id }) => id === idOf(index));
+    return record && (await readLeftOut(scope, record.number));
+  }
+
   /** How far each of these views is. It starts no build. Undefined if the copy does not serve. */
   builds(views: readonly Derived[]): PartitionBuild[] | undefined {
+    return this.#ifServing((deriver) => views.map((view) => deriver.buildOf(view)));
+  }
+
+  #ifServing<Result>(read: (deriver: Deriver) => Result): Result | undefined {
     try {
-      const { deriver } = this;
-      return views.map((view) => deriver.buildOf(view));
+      return read(this.deriver);
     } catch (thrown) {
       if (thrown instanceof RingfoldError) return undefined;
       throw thrown;

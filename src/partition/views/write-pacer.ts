@@ -21,7 +21,7 @@ export interface EagerViews {
  * wait for a share of the whole load.
  *
  * It delays only answers, so the order of the log is unchanged. The delay grows with the writes that wait on the node.
- * So a few callers barely notice an index that cannot catch up, for example behind a slow projection.
+ * So a few callers barely notice an index that cannot catch up, for example behind a slow fold.
  */
 export class WritePacer {
   readonly #clock: Clock;

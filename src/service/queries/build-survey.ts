@@ -12,6 +12,7 @@ import {
   type NodeBuilds,
   progressText,
 } from '../../core/view-builds.js';
+import { onAbort } from '../../lib/async/on-abort.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { byName } from '../../lib/collections/by-name.js';
 import type { JobRunner } from '../../partition/jobs.js';
@@ -41,6 +42,8 @@ const SHARED_MS = 1000;
 const REFUSAL_WAIT_MS_MAX = 250;
 /** A node counts this many appends well within the time for which a query waits. */
 const APPENDS_BEHIND_MAX = 10_000;
+/** A query waits about this long. A slow view is so far behind with far fewer appends. */
+const BEHIND_MS_MAX = 2000;
 
 /** A view in one partition, with the width of the partition's range. */
 type Part = PartitionBuild & { readonly hashes: number; readonly isStalled: boolean };
@@ -101,16 +104,19 @@ export class BuildSurvey {
     return beingBuilt(view, progressText(build ?? { state: 'catching_up', percent: 0 }));
   }
 
-  /** Retires each old version of a built-in view once its successor is complete. Resolves when none is left. */
+  /** Retires the old versions of each view once it is complete. Resolves when the node stops. */
   async retireReplacedViews(stopping: AbortSignal): Promise<void> {
     const { viewVersions, clock } = this.#options;
-    while (viewVersions.outgoing.length > 0) {
+    const { wakeUp } = viewVersions;
+    onAbort(stopping, () => wakeUp.ring());
+    for (;;) {
+      if (viewVersions.awaited.length === 0 && !stopping.aborted) await wakeUp.rung();
+      wakeUp.reset();
       await sleep(clock, SHARED_MS, stopping);
       if (stopping.aborted) return;
-      const begun = viewVersions.outgoing.filter(([, successor]) => viewVersions.hasLevel(successor));
+      const begun = viewVersions.awaited.filter((view) => viewVersions.hasLevel(view));
       const reports = begun.length === 0 ? [] : await this.#reports();
-      for (const [view, successor] of begun)
-        if (isBuiltEverywhere(reports, successor)) viewVersions.retire(view);
+      for (const view of begun) if (isBuiltEverywhere(reports, view)) viewVersions.recordComplete(view);
     }
   }
 
@@ -144,7 +150,9 @@ export class BuildSurvey {
         kind === 'index' && this.#neededNames.has(name) && !this.#options.viewVersions.isInWaiting(view),
       countedHashes: Math.floor(sum(parts, ({ share, hashes }) => share * hashes)),
       isBuilding: building.length > 0,
-      isCatchingUp: sum(parts, ({ appendsBehind }) => appendsBehind) > APPENDS_BEHIND_MAX,
+      isCatchingUp:
+        sum(parts, ({ appendsBehind }) => appendsBehind) > APPENDS_BEHIND_MAX ||
+        parts.some(({ behindMs }) => behindMs > BEHIND_MS_MAX),
       hasStopped: parts.some(
         ({ state, isStalled }) => state === 'stopped' || (isStalled && state !== 'unasked'),
       ),

@@ -233,7 +233,10 @@ export class KeyQueries implements CustomerQueries {
         if (earlier === undefined && beingBuilt !== undefined && error.code === 'MODEL_OUTDATED')
           return await this.page([beingBuilt], request, coverage, context);
         const isBuilding = error.details.isBeingBuilt !== undefined;
-        if (isBuilding) beingBuilt ??= definition;
+        // A version that has stopped before it was built has not replaced the earlier one.
+        const isRefused = hasStandIn && error.details.isUnbuilt !== undefined;
+        if (isBuilding || isRefused) beingBuilt ??= definition;
+        if (isRefused) continue;
         if (earlier === undefined && isUnknown) throw unknownElsewhere(definition, error);
         if (!isUnknown && !isBuilding) throw error;
         if (isBuilding && !hasStandIn) throw await this.options.builds.refusal(definition, context);

@@ -5,11 +5,13 @@ import { counted, printable } from '../../lib/text/printable.js';
 import type { RefusedAppends } from './append-trials.js';
 import type { Deployment, Unchecked } from './model-comparison.js';
 import type { FailingSegment } from './segment-check.js';
+import type { FailingView } from './view-trials.js';
 
 /** What a deployment would change besides the states. */
 export interface Consequences {
   readonly changes: readonly ModelChange[];
   readonly failingSegments: readonly FailingSegment[];
+  readonly failingViews: readonly FailingView[];
   readonly rebuiltSegments: readonly string[];
   readonly refusedAppends: readonly RefusedAppends[];
   readonly unchecked: readonly Unchecked[];
@@ -19,6 +21,7 @@ export interface Consequences {
 /** The sections of the report, in the order in which they are printed. */
 const SECTIONS = {
   segments: { heading: 'Segments that would fail', isWarning: true },
+  failingViews: { heading: 'Views that would fail', isWarning: true },
   lost: { heading: 'What would be lost', isWarning: true },
   appends: { heading: 'Appends of running programs that would be refused', isWarning: true },
   mistakes: { heading: 'To correct in the new model', isWarning: true },
@@ -52,9 +55,13 @@ export function consequencesJson(consequences: Consequences): object {
   return { warnings, ...consequences, changes };
 }
 
-/** Whether a segment would fail, or masked accounts would see more. */
-export function isHarmful({ failingSegments, changes }: Consequences): boolean {
-  return failingSegments.length > 0 || changes.some(({ kind }) => kind === 'masks-removed');
+/** Whether a segment or a view would fail, or masked accounts would see more. */
+export function isHarmful({ failingSegments, failingViews, changes }: Consequences): boolean {
+  return (
+    failingSegments.length > 0 ||
+    failingViews.some(({ outcome }) => outcome === 'stops') ||
+    changes.some(({ kind }) => kind === 'masks-removed')
+  );
 }
 
 /** Whether the rehearsal has found something to warn of. What it could not check does not count. */
@@ -65,12 +72,14 @@ export function hasFindings(consequences: Consequences): boolean {
 function linesOf({
   changes,
   failingSegments,
+  failingViews,
   rebuiltSegments,
   refusedAppends,
   unchecked,
 }: Consequences): Line[] {
   return [
     ...failingSegments.map(({ segment, reason }): Line => ['segments', `${segment}: ${reason}`]),
+    ...failingViews.map((failing): Line => ['failingViews', failingViewText(failing)]),
     ...changes.map((change) => changeLine(change, changes)).filter((line) => line !== undefined),
     ...rebuiltSegments.map((name): Line => ['views', `segment '${name}' is built again, as a backfill`]),
     ...refusedAppends.map((refused): Line => ['appends', refusedText(refused)]),
@@ -120,11 +129,18 @@ function changeLine(change: ModelChange, all: readonly ModelChange[]): Line | un
     case 'view-changed':
       return ['mistakes', `${text}. Raise it, or the stored rows stay as they are`];
     case 'view-added':
-    case 'view-rebuilt':
-      return [isBackward(change) ? 'mistakes' : 'views', text];
+      return ['views', text];
+    case 'view-rebuilt': {
+      const loss = change.view === 'projection' ? '. It cannot count the events of removed customers' : '';
+      return [isBackward(change) ? 'mistakes' : 'views', text + loss];
+    }
     default:
       return ['other', text];
   }
+}
+
+function failingViewText({ kind, name, outcome, reason }: FailingView): string {
+  return `${kind} '${name}' would ${outcome === 'stops' ? 'stop' : 'leave out a customer'}: ${reason}`;
 }
 
 function refusedText({ aggregate, event, cause, count, latest }: RefusedAppends): string {

@@ -14,8 +14,7 @@ import { authorStateVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
 import { isReserved } from '../../core/reserved-names.js';
-import type { AppendTrials } from './append-trials.js';
-import { type FailedEvent, StreamRehearsal } from './stream-rehearsal.js';
+import { type FailedEvent, StreamRehearsal, type Trials } from './stream-rehearsal.js';
 
 /** A state that would differ under the new model. */
 export interface ChangedState {
@@ -57,8 +56,7 @@ export interface RehearsalOptions {
   client: Client;
   callOptions: CallOptions;
   model: Model;
-  /** Gets every stored event. */
-  trials: AppendTrials;
+  trials: Trials;
   eventsPerSecond: number;
   /** Called after each batch of streams. */
   onProgress?: (tally: RehearsalTally) => void;

@@ -5,6 +5,13 @@ import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { newestState } from '../../core/model/upgrade-state.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { AppendTrials } from './append-trials.js';
+import type { ViewTrials } from './view-trials.js';
+
+/** What else is tried with each stored event. */
+export interface Trials {
+  readonly appends: AppendTrials;
+  readonly views: ViewTrials;
+}
 
 /** An event that the new model cannot fold, or does not know. */
 export interface FailedEvent {
@@ -26,9 +33,9 @@ export class StreamRehearsal {
   /** The revision of the last event that was added. */
   revision = -1;
   private state: unknown;
-  readonly #trials: AppendTrials | undefined;
+  readonly #trials: Trials | undefined;
 
-  constructor(customerId: string, aggregate: Aggregate, trials?: AppendTrials) {
+  constructor(customerId: string, aggregate: Aggregate, trials?: Trials) {
     this.#trials = trials;
     this.customerId = customerId;
     this.aggregate = aggregate;
@@ -44,10 +51,15 @@ export class StreamRehearsal {
     this.revision = event.revision;
     this.eventCount++;
     try {
-      if (event.stateBefore !== undefined) this.beginWith(event.stateBefore);
+      if (event.stateBefore !== undefined) {
+        this.#trials?.views.addTruncation(this.aggregate, this.customerId);
+        this.beginWith(event.stateBefore);
+      }
       const state = this.failedCount === 0 ? this.state : undefined;
-      this.#trials?.add(this.aggregate, state, event, () => foldedEvent(event));
+      this.#trials?.appends.add(this.aggregate, state, event, () => foldedEvent(event));
       this.state = this.aggregate.fold(this.state, foldedEvent(event));
+      if (this.failedCount === 0)
+        this.#trials?.views.addEvent(this.aggregate, () => foldedEvent(event), this.state);
     } catch (thrown) {
       this.fail(event.type, this.reasonOf(event, RingfoldError.from(thrown)));
     }
@@ -56,6 +68,7 @@ export class StreamRehearsal {
   /** The state that a lookup would return. Undefined if it would fail; `failedEvents` then says why. */
   result(): { state: unknown } | undefined {
     if (this.failedCount > 0) return undefined;
+    this.#trials?.views.addState(this.aggregate, this.customerId, this.state);
     const text = JSON.stringify(this.state);
     const sizeBytes = Buffer.byteLength(text);
     if (sizeBytes <= LIMITS.stateBytesMax) return { state: JSON.parse(text) };

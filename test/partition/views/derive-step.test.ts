@@ -5,6 +5,7 @@ import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { customer, customerModel, defineIndex, defineProjection } from '../../../src/core/model/index.js';
 import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import { type DeriveContext, type Derived, DeriveStep } from '../../../src/partition/views/derive-step.js';
+import { SlowViews } from '../../../src/partition/views/slow-views.js';
 import { ViewProblems } from '../../../src/partition/views/view-problems.js';
 import { ViewVersions } from '../../../src/partition/views/view-versions.js';
 import { WritePacer } from '../../../src/partition/views/write-pacer.js';
@@ -38,6 +39,7 @@ it('an event that fails at once for an index and later for a projection leaves n
     deriveIntervalMs: 100,
     scanSteps: new Semaphore(1),
     viewProblems: new ViewProblems(silentLogger),
+    slowViews: new SlowViews(systemClock),
     writePacer: new WritePacer(systemClock),
   };
   const step = new DeriveStep(

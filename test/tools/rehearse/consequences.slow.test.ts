@@ -3,12 +3,14 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin } from '../../../src/client/index.js';
 import type { RunningNode } from '../../../src/embedded.js';
+import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { waitUntil } from '../../support/wait-until.js';
 
 const RUNNING = `
-import { customer, defineAggregate, defineIndex, enrich, filter, sanitize, z } from 'ringfold/model';
+import { customer, defineAggregate, defineIndex, defineProjection, enrich, filter, sanitize, z } from 'ringfold/model';
 const MOST = 100;
 export const game = defineAggregate({
   type: 'game', stateVersion: 1, initial: { score: 0, nick: '' }, mask: ['nick'],
@@ -19,7 +21,7 @@ export const game = defineAggregate({
     quit: { schema: z.null(), fold: (state) => state },
   },
 });
-export const byNick = defineIndex({ name: 'by-nick', version: 1, of: game, keys: ({ nick }) => nick });
+export const byNick = defineIndex({ name: 'by-nick', version: 1, of: game, keys: ({ nick }) => [nick] });
 `;
 
 const VERSION_2 = RUNNING.replace(
@@ -67,6 +69,45 @@ async function rehearse(model: string, node?: RunningNode) {
 }
 
 describe('what `rehearse` names beside the states', () => {
+  it('is a view that would fail for a stored event', async () => {
+    const sum = `export const sum = defineProjection({
+      name: 'sum', version: 1, from: { aggregate: game, events: ['won'] }, initial: 0,
+      add: (total, { data }) => (data.by === 5 ? data.bonus.points : total + data.by),
+    });`;
+    const failing = { customerId: 'ada', version: 1 };
+    expect(await rehearse(RUNNING + sum)).toMatchObject({
+      failingViews: [
+        { ...failing, name: 'sum', outcome: 'stops', reason: expect.stringContaining('revision 1') },
+      ],
+      exitCode: 1,
+    });
+    expect(await rehearse(RUNNING.replace('=> [nick]', '=> nick'))).toMatchObject({
+      failingViews: [{ ...failing, name: 'by-nick', outcome: 'leaves-out' }],
+      exitCode: 9,
+    });
+  });
+
+  it('is a view that cannot be built, because a stream is truncated', async () => {
+    const retaining = RUNNING.replace('stateVersion: 1,', 'stateVersion: 1, retain: { maxCount: 2 },');
+    const node = await startRealNode({ model: [await fileOf(retaining)], partitions: 1 });
+    onTestFinished(() => node.stop());
+    const client = connect({ address: node.address });
+    onTestFinished(() => client.close());
+    for (let by = 0; by < 32; by++)
+      await client.append('ada', { type: 'won', data: { by } }, { aggregate: 'game' });
+    const firstRevision = async () =>
+      (await collect(client.read('ada', { aggregate: 'game' })))[0]!.revision;
+    await waitUntil(async () => (await firstRevision()) > 0, 'the truncation');
+    const counting = (retainedOnly: boolean) => `${retaining} export const wins = defineProjection({
+      name: 'wins', version: 1, from: { aggregate: game, retainedOnly: ${retainedOnly} }, initial: 0, add: (n) => n + 1,
+    });`;
+    expect(await rehearse(counting(false), node)).toMatchObject({
+      failingViews: [{ name: 'wins', outcome: 'stops', reason: expect.stringContaining('retainedOnly') }],
+      exitCode: 1,
+    });
+    expect(await rehearse(counting(true), node)).toMatchObject({ failingViews: [], exitCode: 0 });
+  });
+
   it('is nothing for the running model', async () => {
     expect(await rehearse(RUNNING)).toMatchObject({
       warnings: 0,

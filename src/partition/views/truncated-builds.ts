@@ -1,0 +1,145 @@
+/**
+ * A view that is built from events cannot count the truncated ones. It is refused, unless its definition has
+ * `retainedOnly`. Only data that must open is counted all the same: that of a restore, an import or a recovery. Its views
+ * are marked as partial, for `ringfold status`.
+ */
+import { decodeCursor } from '../../codec/checkpoint.js';
+import { RingfoldError } from '../../core/errors.js';
+import { needsAllEvents } from '../../core/model/view-retention.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';
+import { headOf } from '../../core/stream/records.js';
+import type { PartitionScope } from '../partition-scope.js';
+import { stateBefore } from '../retention/truncated-states.js';
+import { customerAddress, parseStreamKey, parseTruncationVersionKey } from '../rows/keys.js';
+import { expectCustomers, withRows } from '../rows/prefetch-rows.js';
+import { saveCheckpoints } from '../write/save-checkpoints.js';
+import { type Derived, idOf, noChangeOf } from './derive-step.js';
+import { isEarlierVersion, isOwnViewId, isViewId } from './view-ids.js';
+import type { Stop } from './view-stops.js';
+
+const PAGE_ROWS = 64;
+/** A mark tries this often, because each step of a view changes its checkpoint too. */
+const MARK_ATTEMPTS_MAX = 100;
+
+/** Checks the views of one partition before their builds begin. */
+export class TruncatedBuilds {
+  readonly #scope: PartitionScope;
+  readonly #checked = new Set<Derived>();
+
+  constructor(scope: PartitionScope) {
+    this.#scope = scope;
+  }
+
+  /** Returns the views that must pass `check` before they are loaded. */
+  async unchecked(views: readonly Derived[]): Promise<Derived[]> {
+    const scope = this.#scope;
+    const beginning = views.filter((view) => !this.#checked.has(view) && this.#isAtBeginning(view));
+    if (beginning.length === 0) return [];
+    const truncated = new Set<string>();
+    for await (const rows of scope.pages(scope.keys.all('cutVersion'), PAGE_ROWS))
+      for (const { key } of rows) truncated.add(parseTruncationVersionKey(key).aggregateType);
+    const unchecked = beginning.filter(({ aggregateType }) => truncated.has(aggregateType));
+    await this.#admitAfterRestore(unchecked);
+    return unchecked;
+  }
+
+  /** Returns the stop of a view that may not be built. It may read all of the partition's truncated streams. */
+  async check(view: Derived): Promise<Stop | undefined> {
+    const readAtIndex = this.#scope.appliedIndex;
+    const customerId = await this.#findTruncatedStream(view);
+    if (customerId !== undefined) {
+      // Partial totals must not replace those of an earlier version, which are complete.
+      if (this.#recordOf(view) === undefined || this.#hasEarlierVersion(view))
+        return { view, customerId, readAtIndex, error: notBuilt(view, customerId) };
+      await markPartial(this.#scope, ({ id }) => id === idOf(view));
+    }
+    this.#checked.add(view);
+    return undefined;
+  }
+
+  #isAtBeginning(view: Derived): boolean {
+    if (!needsAllEvents(view)) return false;
+    const record = this.#recordOf(view);
+    if (record === undefined) return true;
+    const { fromIndex, scan } = decodeCursor(record.cursor);
+    return fromIndex === 0 && scan === undefined && !isPartial(record);
+  }
+
+  /**
+   * Gives the views checkpoints, if no view has run since a restore or a recovery. That tells them from views that a
+   * later model brings, also after a restart.
+   */
+  async #admitAfterRestore(views: readonly Derived[]): Promise<void> {
+    const scope = this.#scope;
+    const hasRun = ({ id, cursor }: CheckpointRecord) =>
+      isViewId(id) && decodeCursor(cursor).fromIndex > scope.restoredAtIndex;
+    if (scope.checkpoints().keepers.some(hasRun)) return;
+    const keepers = views
+      .filter((view) => this.#recordOf(view) === undefined && !this.#hasEarlierVersion(view))
+      .map((view) => noChangeOf(view, undefined));
+    if (keepers.length === 0) return;
+    const changes = { keepers, derivedAtIndex: scope.appliedIndex, dropped: [] };
+    await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes);
+  }
+
+  /** Returns a customer whose truncated events the view lacks. The rows that a backup has brought include them. */
+  async #findTruncatedStream(view: Derived): Promise<string | undefined> {
+    const scope = this.#scope;
+    const record = this.#recordOf(view);
+    const restored = (record && decodeCursor(record.cursor).inherited) ?? [];
+    const isTruncated = ({ key }: { key: Uint8Array }) => {
+      const { customerId, aggregateType, hash } = parseStreamKey(key)!;
+      if (aggregateType !== view.aggregateType) return false;
+      if (restored.some(({ range }) => range.start <= hash && hash < range.end)) return false;
+      const address = customerAddress('', customerId, hash);
+      const head = headOf(scope.customer(address, 'peek'), aggregateType);
+      return head !== undefined && stateBefore(scope, address, head) !== undefined;
+    };
+    for await (const rows of scope.pages(scope.keys.all('cut'), PAGE_ROWS)) {
+      const row = await withRows(scope, () => rows.find(isTruncated), expectCustomers(scope, rows));
+      if (row !== undefined) return parseStreamKey(row.key)!.customerId;
+    }
+    return undefined;
+  }
+
+  #recordOf(view: Derived): CheckpointRecord | undefined {
+    return this.#scope.checkpoints().keepers.find(({ id }) => id === idOf(view));
+  }
+
+  #hasEarlierVersion(view: Derived): boolean {
+    return this.#scope.checkpoints().keepers.some(({ id }) => isEarlierVersion(id, view));
+  }
+}
+
+/** Marks the author's views that `lacksEvents` selects as partial, also those that this node's model does not have. */
+export async function markPartial(
+  scope: PartitionScope,
+  lacksEvents: (record: CheckpointRecord) => boolean,
+): Promise<void> {
+  for (let attempts = 0; attempts < MARK_ATTEMPTS_MAX; ) {
+    const record = scope
+      .checkpoints()
+      .keepers.find((one) => isOwnViewId(one.id) && !isPartial(one) && lacksEvents(one));
+    if (record === undefined) return;
+    const { id, counter, aggregateType, isByCustomer } = record;
+    const fingerprint = partialFingerprint(record);
+    const keepers = [{ id, counter, aggregateType, isByCustomer, fingerprint, customers: [], totals: [] }];
+    const changes = { keepers, derivedAtIndex: scope.appliedIndex, dropped: [], isRedefining: true };
+    if (await saveCheckpoints(scope, decodeCursor(record.cursor), changes)) continue;
+    attempts++;
+    await scope.readIndex();
+  }
+  throw new RingfoldError('UNAVAILABLE', 'the views of the partition keep changing; try again');
+}
+
+function notBuilt({ kind, name, version, aggregateType }: Derived, customerId: string): RingfoldError {
+  const field = kind === 'projection' ? '`retainedOnly: true` in its `from`' : '`retainedOnly: true`';
+  const reason = `retention has truncated the '${aggregateType}' stream of customer '${customerId}'`;
+  return new RingfoldError(
+    'FOLD_FAILED',
+    `${kind} '${name}' version ${version} cannot be built: ${reason}, so it would miss events. ` +
+      `Go back to an earlier version, or set ${field} to count only the remaining events`,
+    { details: { [kind]: name, version, customerId, reason, hasStopped: true } },
+  );
+}

@@ -1,0 +1,106 @@
+/** Tries the indexes and projections of a new model on the stored events. */
+import { RingfoldError } from '../../core/errors.js';
+import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
+import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
+import type { Model } from '../../core/model/model.js';
+import type { ModelChange } from '../../core/model/model-changes.js';
+import { projectedEvent } from '../../core/model/projected-event.js';
+import { viewsOf } from '../../core/model/rollout.js';
+import { needsAllEvents } from '../../core/model/view-retention.js';
+import type { Index, Projection } from '../../core/model/view-types.js';
+import type { ViewName } from '../../core/view-builds.js';
+import { groupBy } from '../../lib/collections/group-by.js';
+
+type View = Index | Projection;
+
+export interface FailingView extends ViewName {
+  /** `stops`: its reads would fail. `leaves-out`: searches would miss the customer. */
+  readonly outcome: 'stops' | 'leaves-out';
+  readonly customerId: string;
+  readonly reason: string;
+}
+
+/** An index is tried until it has failed this often, because a call that does not return costs seconds. */
+const INDEX_FAILURES_MAX = 5;
+/** A stream's totals start again past this many keys. */
+const KEYS_MAX = 10_000;
+
+export class ViewTrials {
+  readonly failing: FailingView[] = [];
+  /** By aggregate, the views that are still tried. */
+  readonly #views: Map<string, View[]>;
+  readonly #changes: readonly ModelChange[];
+  /** The totals of the current stream alone. Those of the whole store would not fit into memory. */
+  readonly #totals = new Map<string, unknown>();
+  #stream = '';
+
+  constructor(model: Model, changes: readonly ModelChange[]) {
+    const own = viewsOf(model).filter(({ version }) => !isBuiltInViewVersion(version));
+    this.#views = new Map(groupBy(own, ({ aggregateType }) => aggregateType));
+    this.#changes = changes;
+  }
+
+  addTruncation({ type }: Aggregate, customerId: string): void {
+    for (const view of this.#views.get(type) ?? []) {
+      if (!needsAllEvents(view) || !this.#wouldBeBuilt(view)) continue;
+      const reason =
+        `it cannot be built, because retention has truncated the stream of customer '${customerId}'. ` +
+        'Keep the earlier version, or set `retainedOnly: true` to count only the remaining events';
+      this.#record(view, 'stops', customerId, reason);
+    }
+  }
+
+  /** Events must come stream by stream. @param state the state after the event */
+  addEvent(aggregate: Aggregate, parse: () => FoldedEvent, state: unknown): void {
+    const views = this.#views.get(aggregate.type) ?? [];
+    if (views.length === 0) return;
+    const event = parse();
+    const stream = `${aggregate.type}\0${event.customerId}`;
+    if (stream !== this.#stream || this.#totals.size > KEYS_MAX) this.#totals.clear();
+    this.#stream = stream;
+    const projected = projectedEvent(aggregate, event, () => state);
+    for (const view of views) {
+      if (view.eventTypes.size > 0 && !view.eventTypes.has(event.type)) continue;
+      this.#try(view, event.customerId, () => {
+        if (view.kind === 'index') return void view.keysOfEvent?.(projected);
+        const key = view.keyOf(projected);
+        if (key === undefined) return;
+        const name = JSON.stringify([view.name, view.version, key]);
+        const before = this.#totals.get(name);
+        this.#totals.set(name, view.add(before === undefined ? view.initial : before, projected));
+      });
+    }
+  }
+
+  addState({ type }: Aggregate, customerId: string, state: unknown): void {
+    for (const view of this.#views.get(type) ?? [])
+      if (view.kind === 'index') this.#try(view, customerId, () => view.keysOf(state, customerId));
+  }
+
+  #wouldBeBuilt({ name, version }: View): boolean {
+    return this.#changes.some(
+      (change) =>
+        (change.kind === 'view-added' || change.kind === 'view-rebuilt') &&
+        change.name === name &&
+        change.version === version,
+    );
+  }
+
+  #try(view: View, customerId: string, call: () => unknown): void {
+    try {
+      call();
+    } catch (thrown) {
+      const outcome = view.kind === 'projection' ? 'stops' : 'leaves-out';
+      this.#record(view, outcome, customerId, RingfoldError.from(thrown).message);
+    }
+  }
+
+  #record(view: View, outcome: FailingView['outcome'], customerId: string, reason: string): void {
+    const { kind, name, version, aggregateType } = view;
+    this.failing.push({ kind, name, version, outcome, customerId, reason });
+    const count = this.failing.filter((one) => one.name === name && one.version === version).length;
+    if (outcome === 'leaves-out' && count < INDEX_FAILURES_MAX) return;
+    const others = this.#views.get(aggregateType)!.filter((one) => one !== view);
+    this.#views.set(aggregateType, others);
+  }
+}
