@@ -42,6 +42,7 @@ export const LAWS: Files = {
     'partition/retention-properties',
     'scenarios/eager-indexes',
     'scenarios/index-builds',
+    'sim/views/views',
   ],
   'No call waits for a pass over the store': ['scenarios/growth'],
   'Only what the manual lists grows with age': ['scenarios/long-life/long-life'],

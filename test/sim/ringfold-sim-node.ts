@@ -374,7 +374,7 @@ export class RingfoldSimNode implements SimNode {
       storage,
       reopen: () => this.openStorage(),
       hasRoom: ports.hasRoom,
-      model: modelFor(ports),
+      model: ports.model ?? modelFor(ports),
       clock: ports.clock,
       random: seededRandom(ports.random),
       digest: sha256Digest,

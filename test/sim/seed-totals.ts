@@ -3,6 +3,7 @@ import { noPeopleSteps, PEOPLE_STEPS } from './people-history.js';
 import { noReadings, READING_COUNTS, whyTooFewReadings } from './readings/counts.js';
 import type { SimulationResult } from './simulation-result.js';
 import { noSnapshots, SNAPSHOT_COUNTS, SNAPSHOT_HITS } from './snapshots-under-way.js';
+import { noViewCounts, VIEW_COUNTS, whyTooFewViewSteps } from './views/counts.js';
 
 /** Below these a run proves nothing: a cluster that is never disturbed, or never answers, breaks no promise. */
 export const FLOORS = {
@@ -26,6 +27,7 @@ export class SeedTotals {
   readonly snapshots = noSnapshots();
   readonly people = noPeopleSteps();
   readonly readings = noReadings();
+  readonly views = noViewCounts();
   readonly faults = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0])) as Record<FaultKind, number>;
   /** Seeds that were below a floor of their own, in words. */
   readonly poor: string[] = [];
@@ -47,6 +49,7 @@ export class SeedTotals {
     for (const kind of FAULT_KINDS) this.faults[kind] += result.faults[kind];
     for (const step of PEOPLE_STEPS) this.people[step] += result.people[step];
     for (const kind of READING_COUNTS) this.readings[kind] += result.readings[kind];
+    for (const kind of VIEW_COUNTS) this.views[kind] += result.views[kind];
     if (result.failure === undefined) this.judge(result.seed, result.faults, result.operations);
   }
 
@@ -59,7 +62,7 @@ export class SeedTotals {
       return `${operationsUnderFaults} operations that began under faults in ${seeds} seeds`;
     if (this.#needsAllFaults && seeds >= SEEDS_WITH_ALL && this.missing.length > 0)
       return `in ${seeds} seeds there was never: ${this.missing.join('; ')}`;
-    return whyTooFewReadings(this.readings);
+    return whyTooFewReadings(this.readings) ?? whyTooFewViewSteps(this.views, seeds);
   }
 
   /** Kinds of faults that never happened, and of what happens to snapshots. */
@@ -70,9 +73,9 @@ export class SeedTotals {
     return [...faults, ...hits.map((kind) => `${kind} while a snapshot is sent`)];
   }
 
-  /** The steps of the worlds `people` and `personReadings`, each with its count. Empty for other worlds. */
-  get peopleSteps(): [string, number][] {
-    return [this.people, this.readings]
+  /** The steps of the worlds `people`, `personReadings` and `views`, each with its count. Empty for other worlds. */
+  get worldSteps(): [string, number][] {
+    return [this.people, this.readings, this.views]
       .map((counts) => Object.entries(counts))
       .filter((steps) => steps.some(([, count]) => count > 0))
       .flat();
@@ -82,11 +85,11 @@ export class SeedTotals {
     const { seeds, operations, operationsUnderFaults, appends, reads, faults, snapshots, simulatedMs } = this;
     const kinds = FAULT_KINDS.map((kind) => `${faults[kind]} × ${kind}`).join(', ');
     const hits = SNAPSHOT_HITS.map((kind) => `${snapshots[kind]} × ${kind}`).join(', ');
-    const people = this.peopleSteps.map(([step, count]) => `${count} × ${step}`).join(', ');
+    const steps = this.worldSteps.map(([step, count]) => `${count} × ${step}`).join(', ');
     return (
       `${seeds} seeds, ${(simulatedMs / 1000).toFixed(0)} s simulated: ${operations} operations (${appends} appends, ` +
       `${reads} reads), ${operationsUnderFaults} of them begun under faults, ${totalOf(faults)} faults (${kinds}), ${snapshots.begun} snapshots (${hits} while they were sent)` +
-      (people && `\npeople: ${people}`)
+      (steps && `\nsteps: ${steps}`)
     );
   }
 

@@ -41,6 +41,8 @@ export interface SimWorld {
   readonly hasWrongDates?: boolean;
   readonly consumerHistory?: ConsumerHistory;
   readonly watchMachine?: SimNodePorts['watchMachine'];
+  /** Returns the model of a node that starts now, if the world changes models. */
+  readonly model?: () => SimNodePorts['model'];
 }
 
 /** One run of a node's process. */
@@ -221,6 +223,7 @@ export class SimMachine {
       founderIds: world.founderIds,
       tuning: world.tuning,
       isAsked: world.isAsked === true,
+      model: world.model?.(),
       random: chance(),
       store: this.store,
       logFiles: this.store.logFiles(),

@@ -1,6 +1,7 @@
 import type { CallName } from '../../src/api/calls.js';
 import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { KeyRange } from '../../src/core/key-range.js';
+import type { Model } from '../../src/core/model/model.js';
 import type { HardState, ReplicaId } from '../../src/core/raft/types.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
@@ -68,6 +69,8 @@ export interface SimNodePorts {
   readonly peers: PeerTransport;
   readonly membership: Membership;
   readonly logger: Logger;
+  /** Replaces the model that the other ports imply. */
+  readonly model?: Model | undefined;
   /** It keeps indexes and projections. */
   readonly isAsked: boolean;
   /** How the seed wants this cluster to be configured: bounds that are reached in a short life. */

@@ -5,6 +5,7 @@ import { worldNamed } from './named-worlds.js';
 import type { PeopleCounts } from './people-history.js';
 import type { ReadingCounts } from './readings/counts.js';
 import type { SnapshotCounts } from './snapshots-under-way.js';
+import type { ViewCounts } from './views/counts.js';
 
 /** The subject of `npm run sim`. */
 export const WHOLE_NODE = 'ringfold node';
@@ -32,6 +33,8 @@ export interface SimulationResult {
   people: PeopleCounts;
   /** All zero outside the world `personReadings`. */
   readings: ReadingCounts;
+  /** All zero outside the world `views`. */
+  views: ViewCounts;
   simulatedMs: number;
   eventCount: number;
   /** Of everything that happened. The same seed gives the same. */

@@ -47,6 +47,8 @@ import { SimSubscriber } from './subscriber.js';
 import { Trace } from './trace.js';
 import { SimValueClient } from './value-client.js';
 import { ValueHistory } from './value-history.js';
+import { noViewCounts } from './views/counts.js';
+import { SimViews } from './views/sim-views.js';
 
 export interface SimulationOptions {
   subject: Subject;
@@ -118,6 +120,7 @@ class Simulation {
   private readonly valueClients: readonly SimValueClient[];
   private readonly people: SimPeople | undefined;
   private readonly readings: SimReadings | undefined;
+  private readonly views: SimViews | undefined;
   private readonly askers: readonly SimAsker[];
   private readonly consumerHistory: ConsumerHistory;
   private readonly consumers: readonly SimConsumer[];
@@ -174,6 +177,7 @@ class Simulation {
     this.valueClients = this.makeValueClients(world.nodeIds);
     this.people = this.makePeople(world.nodeIds);
     this.readings = this.makeReadings(world.nodeIds);
+    this.views = this.makeViews(world.nodeIds);
     this.askers = this.makeAskers(world.nodeIds);
     this.consumers = this.makeConsumers(world.nodeIds);
     this.sickPhase = this.makeSickPhase();
@@ -193,7 +197,7 @@ class Simulation {
     try {
       for (const machine of this.machines) machine.start();
       if (this.options.subject.comesTogether === true && this.profile.beginsWhole) await this.untilWhole();
-      for (const client of [...this.clients, ...this.peopleClients]) client.start();
+      for (const client of [...this.clients, ...this.worldClients]) client.start();
       for (const one of [...this.subscribers, ...this.valueClients, ...this.askers, ...this.consumers])
         one.start();
       this.nemesis.start();
@@ -206,6 +210,7 @@ class Simulation {
       this.judgeLiveness();
       await this.judgeHistory();
       await this.judgePeople();
+      if (this.views !== undefined) await this.whileTimeGoesOn(this.views.judge());
       return undefined;
     } catch (thrown) {
       return failureOf(thrown);
@@ -230,6 +235,7 @@ class Simulation {
       eventsTold: history.subscribers.reduce((sum, { told }) => sum + told.length, 0),
       people: this.people?.counts ?? noPeopleSteps(),
       readings: this.readings?.counts ?? noReadings(),
+      views: this.views?.counts ?? noViewCounts(),
       simulatedMs: time.nowMs,
       eventCount: time.eventCount,
       traceHash: trace.hash,
@@ -288,10 +294,11 @@ class Simulation {
   private makeMachines(world: SimWorld): SimMachine[] {
     const random = Prng.seeded(this.seed, 3);
     const watchMachine: SimWorld['watchMachine'] = (machine) => this.readings?.watchMachine(machine);
+    const model = () => this.views?.model;
     return world.nodeIds.map((_nodeId, at) => {
       const skewMs = Math.round((2 * random.float() - 1) * this.profile.clockSkewMsMax);
       const clockRate = 1 + (2 * random.float() - 1) * this.profile.clockDriftMax;
-      const machine = new SimMachine({ ...world, watchMachine }, at, skewMs, clockRate);
+      const machine = new SimMachine({ ...world, watchMachine, model }, at, skewMs, clockRate);
       machine.store.options = this.profile.disk;
       return machine;
     });
@@ -380,8 +387,19 @@ class Simulation {
     return new SimReadings(seed, profile.personReaderCount, run);
   }
 
-  private get peopleClients(): readonly (SimPeopleClient | RepeatingClient)[] {
-    return [...(this.people?.clients ?? []), ...(this.readings?.clients ?? [])];
+  private makeViews(nodeIds: readonly string[]): SimViews | undefined {
+    const { seed, profile, network, machines, pace, hasLoneReplicas } = this;
+    if (profile.hasChangingViews !== true) return undefined;
+    return new SimViews(seed, { nodeIds, network, machines, pace, hasLoneReplicas, tally: this.history });
+  }
+
+  /** The clients that only one world has. */
+  private get worldClients(): readonly (SimPeopleClient | RepeatingClient)[] {
+    return [
+      ...(this.people?.clients ?? []),
+      ...(this.readings?.clients ?? []),
+      ...(this.views?.clients ?? []),
+    ];
   }
 
   private makeAskers(nodeIds: readonly string[]): SimAsker[] {
@@ -415,6 +433,8 @@ class Simulation {
 
   /** What is on all disks of indexes and projections. */
   private keptRows(): KeptRows[] {
+    // The rows of a dropped view stay for a while, and would count as rows without a view.
+    if (this.views !== undefined) return [];
     return this.machines.flatMap(({ nodeId, node, store }) => {
       const slots = node?.slots?.() ?? [];
       return slots.length === 0 || store.isDamaged
@@ -468,7 +488,7 @@ class Simulation {
   }
 
   private get writers(): (SimClient | SimValueClient | SimPeopleClient | RepeatingClient)[] {
-    return [...this.clients, ...this.valueClients, ...this.peopleClients];
+    return [...this.clients, ...this.valueClients, ...this.worldClients];
   }
 
   private get readers(): (SimSubscriber | SimAsker | SimConsumer | Feed)[] {

@@ -600,6 +600,26 @@ export function busyPersonReadings(profile: FaultProfile): FaultProfile {
 }
 
 /**
+ * Clients change customers and models, and read indexes and projections: see views/sim-views.ts. With a short tail in
+ * memory, views that lag must scan the store.
+ */
+export function views(profile: FaultProfile): FaultProfile {
+  const { personReaderCount: _, ...world } = personReadings(profile);
+  return {
+    ...world,
+    hasChangingViews: true,
+    keyCount: 16,
+    operationsBegunMin: 260,
+    intervals: { ...world.intervals, disturbMs: 200 },
+    tuning: {
+      ...world.tuning,
+      logEntriesMax: Math.max(40, profile.tuning.logEntriesMax),
+      hasBuiltInModel: false,
+    },
+  };
+}
+
+/**
  * The dates of a minority jump by months, also across restarts. Values, events and timers have weeks to live. Outages
  * are short, because a node that hears no majority for seconds follows its own clock.
  */

@@ -88,6 +88,30 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     caughtBy: ['questions', 'kept-rows'],
     world: 'questionsInSnapshots',
   },
+  {
+    name: 'a projection skips an event for which its function throws',
+    patches: [
+      replace(
+        'src/partition/views/derive-step.ts',
+        'this.stop ??= { view: this.listed(definition), customerId, error };',
+        '',
+      ),
+    ],
+    caughtBy: ['views-right'],
+    world: 'views',
+  },
+  {
+    name: 'a view is built from what retention has left of a stream',
+    patches: [
+      replace(
+        'src/partition/views/truncated-builds.ts',
+        'const customerId = await this.#findTruncatedStream(view);',
+        'const customerId = undefined;',
+      ),
+    ],
+    caughtBy: ['views-right'],
+    world: 'views',
+  },
 ];
 
 function viewsBeginOffBy(offset: number): Patch {

@@ -10,12 +10,15 @@ import type { Timeline } from './timeline.js';
 /** Without a pause, a client would spend its share of the run's operations on one election. */
 const FAILURE_PAUSE_MS = 100;
 
-export interface ReadingsRun extends CallTargets, Pick<ClientOptions, 'hasLoneReplicas'> {
-  /** Whether the writers never pause, and keep all customers busy. */
-  readonly isBusy: boolean;
+export interface ClientRun extends CallTargets, Pick<ClientOptions, 'hasLoneReplicas'> {
   readonly pace: Pace;
   /** The run's counts of operations, which decide its length. */
   readonly tally: Pick<History, 'begun' | 'operations'>;
+}
+
+export interface ReadingsRun extends ClientRun {
+  /** Whether the writers never pause, and keep all customers busy. */
+  readonly isBusy: boolean;
 }
 
 export interface ReadingsSurroundings extends ReadingsRun {
@@ -34,13 +37,13 @@ export class RepeatingClient {
   readonly name: string;
   isDone = false;
   readonly #role: Role;
-  readonly #run: ReadingsRun;
+  readonly #run: ClientRun;
   readonly #random: Prng;
   readonly #prepare: () => Promise<unknown>;
   #isStopping = false;
 
   /** @param prepare resolves when the first step may be taken */
-  constructor(name: string, role: Role, run: ReadingsRun, random: Prng, prepare: () => Promise<unknown>) {
+  constructor(name: string, role: Role, run: ClientRun, random: Prng, prepare: () => Promise<unknown>) {
     this.name = name;
     this.#role = role;
     this.#run = run;

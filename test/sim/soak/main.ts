@@ -115,7 +115,7 @@ const rows: [string, string | number][] = [
   ...FAULT_KINDS.map((kind): [string, number] => [`  ${kind}`, totals.faults[kind]]),
   ['snapshots sent', totals.snapshots.begun],
   ...SNAPSHOT_HITS.map((kind): [string, number] => [`  hit by a ${kind}`, totals.snapshots[kind]]),
-  ...totals.peopleSteps,
+  ...totals.worldSteps,
   ['simulated hours', (totals.simulatedMs / 3_600_000).toFixed(2)],
   ['CPU a seed, ms', (cpuMs / Math.max(1, totals.seeds)).toFixed(0)],
 ];
