@@ -13,6 +13,7 @@ import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
+import { whyNotRebuilt } from './replaced-totals.js';
 import { compactedTotals, expiredTotals, type KeyLifetime, Sweep } from './stale-rows.js';
 import { TruncatedBuilds } from './truncated-builds.js';
 import { isEarlierVersion } from './view-ids.js';
@@ -139,7 +140,7 @@ export class Deriver implements EagerViews {
   faultsOf(view: Derived): { stoppedBy: RingfoldError | undefined; isPartial: boolean } {
     const record = this.scope.checkpoints().keepers.find(({ id }) => id === idOf(view));
     return {
-      stoppedBy: this.#stops.failureOf(view),
+      stoppedBy: this.#stops.failureOf(view) ?? whyNotRebuilt(this.scope, view),
       isPartial: record !== undefined && isPartial(record) && needsAllEvents(view),
     };
   }
@@ -348,7 +349,7 @@ export class Deriver implements EagerViews {
   }
 
   #failureOf(view: Derived): RingfoldError | undefined {
-    return this.sources.failureOf(view) ?? this.#stops.failureOf(view);
+    return this.sources.failureOf(view) ?? this.#stops.failureOf(view) ?? whyNotRebuilt(this.scope, view);
   }
 
   #reviewStops(): Promise<void> {
