@@ -75,7 +75,12 @@ export class CheckpointsPlan {
     const held = this.options.parts.flatMap(({ keepers }) =>
       keepers.filter((one) => isView(one) && one.hasRows),
     );
-    return new Map([...groupBy(held, ({ id }) => id)].map(([id, all]) => [id, this.fateOf(all)]));
+    // A version that the target lacks is no loss if the backup has the target's version too.
+    const continued = new Set(held.filter(({ id }) => this.targetViews.has(id)).map(withoutVersion));
+    const relevant = held.filter(
+      (one) => this.targetViews.has(one.id) || !continued.has(withoutVersion(one)),
+    );
+    return new Map([...groupBy(relevant, ({ id }) => id)].map(([id, all]) => [id, this.fateOf(all)]));
   }
 
   /** Whether the rows that a part has of a view or consumer are restored. */
