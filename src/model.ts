@@ -1,4 +1,4 @@
-/** `ringfold/model`. It imports nothing of Node.js, so that a model also loads in a browser. */
+/** `ringfold/model`. Its tests stop a looping function where `node:vm` exists, and it also loads where that does not. */
 
 import { RememberingGuard } from './adapters/loops/remembering-guard.js';
 import { Timeouts } from './adapters/loops/timeouts.js';

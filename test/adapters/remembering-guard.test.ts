@@ -13,10 +13,10 @@ function guarded() {
   };
   const timer: CallTimer = { run, runInBatch: run, tryBatch: (work) => work() };
   const guard = new RememberingGuard(timer, { nowMs: () => time.nowMs });
-  const call = (neededMs: number, input: unknown, state?: unknown, functionName = 'fold') =>
+  const call = (neededMs: number, input: unknown, state?: unknown, name = 'fold') =>
     guard.call(
       () => neededMs,
-      () => ({ functionName, input, state }),
+      () => ({ name, event: '', input, state }),
     );
   return { time, call };
 }

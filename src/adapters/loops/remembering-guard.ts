@@ -37,7 +37,7 @@ export class RememberingGuard implements LoopGuard {
   /** Identifies the call in progress. It stays set if a batch is stopped in that call. */
   #running: (() => CallIdentity) | undefined;
 
-  constructor(timer: CallTimer, { cpuMsMax = CALL_CPU_MS_MAX, nowMs = () => performance.now() } = {}) {
+  constructor(timer: CallTimer, { cpuMsMax = CALL_CPU_MS_MAX, nowMs = () => process.uptime() * 1000 } = {}) {
     this.#cpuMsMax = cpuMsMax;
     this.#timer = timer;
     this.#nowMs = nowMs;
@@ -45,7 +45,7 @@ export class RememberingGuard implements LoopGuard {
 
   call<Result>(work: () => Result, identify: () => CallIdentity): Result {
     if (this.#running !== undefined) return work();
-    const history = this.#histories.size === 0 ? undefined : this.#histories.get(identify().functionName);
+    const history = this.#histories.size === 0 ? undefined : this.#histories.get(functionOf(identify()));
     const input = history && this.#checkUnknown(history, identify());
     const cpuMsMax = history === undefined ? this.#cpuMsMax : this.#cpuMsMax / 2 ** this.#halvingsOf(history);
     this.#running = identify;
@@ -91,12 +91,12 @@ export class RememberingGuard implements LoopGuard {
 
   /** @param inputBefore the digest from before the call, which may have changed its argument */
   #remember(identity: CallIdentity, overrun: Overrun, inputBefore?: string): void {
-    const history = this.#histories.get(identity.functionName) ?? {
+    const history = this.#histories.get(functionOf(identity)) ?? {
       halvings: 0,
       halvedUntilMs: 0,
       loops: new Map(),
     };
-    this.#histories.set(identity.functionName, history);
+    this.#histories.set(functionOf(identity), history);
     const halvings = this.#halvingsOf(history);
     history.halvings = Math.min(halvings + 1, HALVINGS_MAX);
     history.halvedUntilMs = this.#nowMs() + HALVED_MS;
@@ -109,6 +109,10 @@ export class RememberingGuard implements LoopGuard {
     setBounded(states, digestOf(identity.state), { reason: overrun.message, untilMs }, STATES_MAX);
     setBounded(history.loops, input, states, INPUTS_MAX);
   }
+}
+
+function functionOf({ name, event, isShared }: CallIdentity): string {
+  return isShared ? name : `${name} ${event}`;
 }
 
 function setBounded<Value>(map: Map<string, Value>, key: string, value: Value, sizeMax: number): void {

@@ -124,7 +124,7 @@ export class Watchdog implements CallTimer {
   }
 
   get #isActive(): boolean {
-    return Atomics.load(this.#shared, IS_ACTIVE) === 1;
+    return this.#shared[IS_ACTIVE] === 1;
   }
 
   async #start(): Promise<void> {
@@ -159,8 +159,9 @@ export class Watchdog implements CallTimer {
     const shared = this.#shared;
     const call = (this.#callNumber % CALL_NUMBER_MAX) + 1;
     this.#callNumber = call;
+    // Plain writes cost a fraction of atomic ones, and the thread may see them late.
     shared[CPU_MS_MAX] = cpuMsMax;
-    Atomics.store(shared, CALL, call);
+    shared[CALL] = call;
     try {
       return work();
     } finally {

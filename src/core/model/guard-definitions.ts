@@ -8,21 +8,13 @@ import type { Aggregate, EventRule } from './aggregate.js';
 import { hasAuthorCode, isBuiltInViewVersion } from './built-in-versions.js';
 import { foldFailed, upgradeFailed } from './fold-errors.js';
 import { UNLISTED } from './known-events.js';
-import { LoopError, type LoopGuard } from './loop-guard.js';
+import { type CallIdentity, LoopError, type LoopGuard } from './loop-guard.js';
 import type { Model } from './model.js';
 import type { FailedIn } from './model-fault.js';
 import { StateReader } from './projected-event.js';
 import type { IncomingEvent, Stage } from './stage.js';
 import { type CalledFor, derivedFailure, eventContext } from './view-failure.js';
 import type { Index, ProjectedEvent, Projection } from './view-types.js';
-
-/** A function of the model, and what it is called with. */
-interface Call extends LoopingFunction {
-  readonly input: unknown;
-  readonly state?: unknown;
-  /** True if the function gets events of many types. Otherwise each type has a function of its own. */
-  readonly isShared?: boolean;
-}
 
 type View = Index | Projection;
 
@@ -78,12 +70,13 @@ export class GuardedDefinitions {
   }
 
   /** @param onLoop throws the error of this kind of function, or returns a substitute */
-  #run<Result>(work: () => Result, describe: () => Call, onLoop?: (error: LoopError) => Result): Result {
+  #run<Result>(
+    work: () => Result,
+    describe: () => CallIdentity,
+    onLoop?: (error: LoopError) => Result,
+  ): Result {
     try {
-      return this.#guard.call(work, () => {
-        const { name, event, input, state, isShared } = describe();
-        return { functionName: isShared ? name : `${name} ${event}`, input, state };
-      });
+      return this.#guard.call(work, describe);
     } catch (thrown) {
       if (!(thrown instanceof LoopError)) throw thrown;
       const { name, event } = describe();

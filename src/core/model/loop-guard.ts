@@ -1,3 +1,5 @@
+import type { LoopingFunction } from '../fold-problems.js';
+
 /** The port that stops an author's function which does not return. A simulation has none, and so stays repeatable. */
 export interface LoopGuard {
   /**
@@ -12,8 +14,9 @@ export interface LoopGuard {
 }
 
 /** What makes two calls the same. */
-export interface CallIdentity {
-  readonly functionName: string;
+export interface CallIdentity extends LoopingFunction {
+  /** True if the function gets events of many types. Otherwise each type has a function of its own. */
+  readonly isShared?: boolean;
   /** Small JSON, usually the event. */
   readonly input: unknown;
   /** JSON that may be large. It is compared only if the input is the same. */
