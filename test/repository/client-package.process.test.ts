@@ -51,7 +51,18 @@ describe('ringfold-client', () => {
       expect(range).toBe(root.dependencies[name]);
     const files = readdirSync(join(ROOT, 'dist-client', 'dist'), { recursive: true }) as string[];
     const layers = new Set(files.map((path) => path.split('/')[0]));
-    expect([...layers].toSorted()).toEqual(['api', 'chunks', 'client', 'codec', 'core', 'lib']);
+    expect([...layers].toSorted()).toEqual([
+      'adapters',
+      'api',
+      'chunks',
+      'client',
+      'codec',
+      'core',
+      'lib',
+      'model.d.ts',
+      'model.js',
+    ]);
+    expect(readdirSync(join(ROOT, 'dist-client', 'dist', 'adapters'))).toEqual(['loops']);
   });
 
   it('is ready to publish', async () => {
