@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import type { RecordedEvent } from '../../src/core/customer-store.js';
+import type { RecordedEvent, ReturningAppend } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import { createModel, defineAggregate, defineProjection, z } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
@@ -150,13 +150,14 @@ it('removals wait once for a projection that hangs, and again when it has caught
 const stored = (customerId: string) => eventsOf(node.store, customerId, { aggregateType: 'usage' });
 
 /** Restores events as `ringfold restore --customer` does. Each was an append of its own. */
-function restore(events: readonly RecordedEvent[]) {
+function restore(events: readonly RecordedEvent[], more: Partial<ReturningAppend> = {}) {
   const { customerId } = events[0]!;
   const returningAppends = events.map(({ appendId, revision }) => ({
     appendId: appendIdOf(revision),
     originAppendId: appendId,
     originRevision: revision,
     earlierAppendIds: [appendId],
+    ...more,
   }));
   const history = {
     customerId,
@@ -238,4 +239,17 @@ it('a restore names the projection whose save was still open at the removal', as
   await removeInTime('ada');
   release();
   expect(await restore(events)).toMatchObject({ doubtfulProjections: ['charges'] });
+});
+
+it('a restore refuses an origin that no append can have', async () => {
+  await open();
+  await charge('ada', 1);
+  const events = await stored('ada');
+  const tooMany = Array.from({ length: 1001 }, (_, at) => appendIdOf(at));
+  for (const more of [
+    { originAppendId: NO_BYTES },
+    { originRevision: 2 ** 53 },
+    { earlierAppendIds: tooMany },
+  ])
+    await expect(async () => await restore(events, more)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
 });

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { customer, defineAggregate, defineProjection, z } from '../../../src/core/model/index.js';
+import { segmentEvents } from '../../../src/core/model/segment-events.js';
 import { collect } from '../../support/collect.js';
 import { TestCluster } from '../../support/restoring.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -134,4 +135,22 @@ it('a consumer gets each event with its first id, and writes once for it', async
   await waitUntil(async () => (await booked()).includes(1000), 'the last invoice');
   expect(await booked()).toEqual([1, 10, 100, 1000]);
   expect([...ids.values()].map(({ size }) => size)).toEqual([1, 1, 1, 1]);
+});
+
+it('a restored customer enters a segment only as a backfill', async () => {
+  const cluster = await start(1);
+  const { client } = cluster;
+  await client.append('ada', { type: 'tagged', data: { tag: 'vip' } });
+  const backup = await cluster.backUp();
+  await client.remove('ada');
+  await client.segments.define('vip', { state: 'tags', contains: 'vip' });
+  expect(await collect(client.segments.members('vip'))).toEqual([]);
+  const changes: string[] = [];
+  const eventTypes = ['entered', 'backfill-entered'] as const;
+  client
+    .for(segmentEvents)
+    .consume('changes', { from: 'beginning', eventTypes }, ({ type }) => void changes.push(type));
+  await cluster.restore(backup, '--customer', 'ada');
+  await waitUntil(() => changes.length > 0, 'a change of membership');
+  expect(changes).toEqual(['backfill-entered']);
 });
