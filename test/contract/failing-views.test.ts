@@ -8,10 +8,9 @@ import {
   defineAggregate,
   defineIndex,
   defineProjection,
-  type Index,
-  type Projection,
   z,
 } from '../../src/core/model/index.js';
+import type { Index, Projection } from '../../src/core/model/view-types.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { Clock } from '../../src/ports/clock.js';

@@ -95,8 +95,7 @@ describe('what `rehearse` names beside the states', () => {
     onTestFinished(() => client.close());
     for (let by = 0; by < 32; by++)
       await client.append('ada', { type: 'won', data: { by } }, { aggregate: 'game' });
-    const firstRevision = async () =>
-      (await collect(client.read('ada', { aggregate: 'game' })))[0]!.revision;
+    const firstRevision = async () => (await collect(client.read('ada', { aggregate: 'game' })))[0]!.revision;
     await waitUntil(async () => (await firstRevision()) > 0, 'the truncation');
     const counting = (retainedOnly: boolean) => `${retaining} export const wins = defineProjection({
       name: 'wins', version: 1, from: { aggregate: game, retainedOnly: ${retainedOnly} }, initial: 0, add: (n) => n + 1,
