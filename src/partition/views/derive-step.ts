@@ -29,8 +29,8 @@ import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
 import { BLOCKING_MS, type SlowViews, STEP_MS_MAX } from './slow-views.js';
+import { type Stop, stoppedAtEvent } from './stop.js';
 import type { ViewProblems } from './view-problems.js';
-import { type Stop, stoppedAtEvent } from './view-stops.js';
 import type { ViewVersions } from './view-versions.js';
 import type { WritePacer } from './write-pacer.js';
 

@@ -15,8 +15,8 @@ import { customerAddress, parseStreamKey, parseTruncationVersionKey } from '../r
 import { expectCustomers, withRows } from '../rows/prefetch-rows.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type Derived, idOf, noChangeOf } from './derive-step.js';
+import type { Stop } from './stop.js';
 import { isEarlierVersion, isOwnViewId, isViewId } from './view-ids.js';
-import type { Stop } from './view-stops.js';
 
 const PAGE_ROWS = 64;
 /** A mark tries this often, because each step of a view changes its checkpoint too. */

@@ -15,11 +15,12 @@ import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } f
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
 import { whyNotRebuilt } from './replaced-totals.js';
 import { compactedTotals, expiredTotals, type KeyLifetime, Sweep } from './stale-rows.js';
+import type { Stop } from './stop.js';
 import { TruncatedBuilds } from './truncated-builds.js';
 import { isEarlierVersion } from './view-ids.js';
 import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
-import { type Stop, ViewStops } from './view-stops.js';
+import { ViewStops } from './view-stops.js';
 import { laneOf, Track } from './view-track.js';
 import { replaced } from './view-versions.js';
 import type { EagerViews } from './write-pacer.js';

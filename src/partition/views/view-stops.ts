@@ -5,17 +5,8 @@ import type { PartitionScope } from '../partition-scope.js';
 import { customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import type { Derived } from './derive-step.js';
+import type { Stop } from './stop.js';
 import { isBuilt } from './view-progress.js';
-
-/** Why a view cannot go on. */
-export interface Stop {
-  readonly view: Derived;
-  /** The customer whose stream is in the way. */
-  readonly customerId: string;
-  /** The stream was read at this index. */
-  readonly readAtIndex: number;
-  readonly error: RingfoldError;
-}
 
 /**
  * The views of a partition that stand before something that they cannot count. Nothing is stored: the checkpoint stays
@@ -67,22 +58,4 @@ export class ViewStops {
     const removed = tombstone?.streams.find((stream) => stream.aggregateType === aggregateType);
     return Math.max(removed?.index ?? 0, redactedAtIndex(tombstone, aggregateType)) > readAtIndex;
   }
-}
-
-/** The error of a projection that has stopped before an event. @param cause what its function has thrown */
-export function stoppedAtEvent(
-  { name, version }: Derived,
-  { customerId, revision, type }: { customerId: string; revision: number; type: string },
-  cause: RingfoldError,
-): RingfoldError {
-  const reason = String(cause.details.reason ?? cause.message);
-  return new RingfoldError(
-    'FOLD_FAILED',
-    `projection '${name}' version ${version} has stopped at revision ${revision} of customer '${customerId}', event ` +
-      `'${type}': ${reason}. Correct the model and raise the projection's version, or redact or remove the event`,
-    {
-      details: { projection: name, version, customerId, revision, eventType: type, reason, hasStopped: true },
-      cause,
-    },
-  );
 }

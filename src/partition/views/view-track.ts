@@ -14,9 +14,9 @@ import { type ExpectRows, withRows } from '../rows/prefetch-rows.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
 import type { Sweep } from './stale-rows.js';
+import type { Stop } from './stop.js';
 import { isBuiltInIndexId, isEarlierVersion } from './view-ids.js';
 import { countedShare } from './view-progress.js';
-import type { Stop } from './view-stops.js';
 
 /** The checkpoint is saved after this many steps that changed no row. */
 const UNSAVED_STEPS_MAX = 8;
