@@ -21,13 +21,13 @@ import {
   differingCheckpoints,
 } from '../../src/partition/backup/checkpoints-digest.js';
 import { CheckpointsPlan, type ListedPart } from '../../src/partition/backup/checkpoints-restore-plan.js';
+import { PassedBeforeRestore } from '../../src/partition/backup/cursor-coverage.js';
 import { checkpointsWithout } from '../../src/partition/backup/scrub-checkpoints.js';
 import {
   type Beginning,
   fingerprintOf,
   settingsOf,
 } from '../../src/partition/consumers/consumer-checkpoints.js';
-import { PassedBeforeRestore } from '../../src/partition/feed/cursor-coverage.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { collect } from '../support/collect.js';
 

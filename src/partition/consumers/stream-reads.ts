@@ -4,7 +4,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { StreamHead } from '../../core/stream/records.js';
-import { PassedBeforeRestore, passedEndOf } from '../feed/cursor-coverage.js';
+import { PassedBeforeRestore, passedEndOf } from '../backup/cursor-coverage.js';
 import type { PartitionScope } from '../partition-scope.js';
 import { readStream } from '../read/stream-reader.js';
 import { type CustomerAddress, customerAddress, parseStreamKey } from '../rows/keys.js';

@@ -1,14 +1,26 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
-import { within } from '../../ports/clock.js';
-import type { PartitionScope } from '../partition-scope.js';
-import { customerAddress } from '../rows/keys.js';
+import type { StreamHead } from '../../core/stream/records.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { RemoteRows } from '../../ports/remote-rows.js';
+import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 
 /** A removal waits for a save of totals until the save is this old. */
 const SAVE_MS_MAX = 1000;
 
 type Events = readonly { readonly event: RecordedEvent }[];
+
+/** What the fence uses of a partition's scope. */
+interface FenceScope {
+  readonly clock: Clock;
+  readonly keys: SlotKeys;
+  readonly remote: RemoteRows | undefined;
+  readonly appliedIndex: number;
+  head(address: CustomerAddress, aggregateType: string, cacheUse: 'peek'): StreamHead | undefined;
+  readIndex(): unknown;
+  wait(promise: Promise<void>): Promise<void>;
+}
 
 interface Save {
   readonly events: Events;
@@ -32,7 +44,7 @@ export class CountFence {
    * @returns false if the step must be discarded
    */
   async save(
-    scope: PartitionScope,
+    scope: FenceScope,
     events: Events,
     readAtIndex: number,
     save: () => Promise<void>,
@@ -62,7 +74,7 @@ export class CountFence {
    * @param remove gets false if a save with the customer's events is overdue, and may still move a checkpoint
    */
   async remove<Result>(
-    scope: PartitionScope,
+    scope: FenceScope,
     customerId: string,
     remove: (isStill: boolean) => Promise<Result>,
   ): Promise<Result> {
@@ -84,7 +96,7 @@ export class CountFence {
     }
   }
 
-  async #awaitSaves({ clock }: PartitionScope, customerId: string): Promise<boolean> {
+  async #awaitSaves({ clock }: FenceScope, customerId: string): Promise<boolean> {
     for (const { ended, overdueAtMs } of [...this.#saves].filter(({ events }) =>
       concerns(events, customerId),
     )) {
@@ -99,7 +111,7 @@ function concerns(events: Events, customerId: string): boolean {
   return events.some(({ event }) => event.customerId === customerId);
 }
 
-function hasRemoved(scope: PartitionScope, events: Events): boolean | Promise<boolean> {
+function hasRemoved(scope: FenceScope, events: Events): boolean | Promise<boolean> {
   const addressOf = ({ customerId }: RecordedEvent) =>
     customerAddress('', customerId, customerHash('', customerId));
   const isGone = (event: RecordedEvent) =>

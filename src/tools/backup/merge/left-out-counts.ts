@@ -3,7 +3,7 @@ import type { BackedUpCheckpoint } from '../../../core/stream/checkpoints-chunk.
 import { RESTORED_BUILD, withCounted } from '../../../core/stream/counted-revisions.js';
 import { headOf, type StreamHead } from '../../../core/stream/records.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
-import { PassedBeforeRestore } from '../../../partition/feed/cursor-coverage.js';
+import { PassedBeforeRestore } from '../../../partition/backup/cursor-coverage.js';
 import { SlotKeys } from '../../../partition/rows/keys.js';
 import { digestOfRow, type HashHeads } from './customer-heads.js';
 

@@ -1,8 +1,8 @@
 /** What a cursor has passed of the rows in the store. */
 import { customerHash } from '../../core/hash.js';
 import type { Cursor, InheritedCursor, ScanCursor } from '../../core/stream/cursor.js';
+import { hasPassedAll, type ScannedRemoval } from '../feed/removal-scan.js';
 import { customerAddress, type SlotKeys } from '../rows/keys.js';
-import { hasPassedAll, type ScannedRemoval } from './removal-scan.js';
 
 interface Stream {
   customerId: string;
