@@ -610,7 +610,7 @@ export function views(profile: FaultProfile): FaultProfile {
     hasChangingViews: true,
     keyCount: 16,
     operationsBegunMin: 260,
-    intervals: { ...world.intervals, disturbMs: 200 },
+    intervals: { ...world.intervals, disturbMs: 150 },
     tuning: {
       ...world.tuning,
       logEntriesMax: Math.max(40, profile.tuning.logEntriesMax),

@@ -101,6 +101,12 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     world: 'views',
   },
   {
+    name: 'a removal does not let the projections catch up',
+    patches: [replace('src/partition/erasure/removals.ts', 'reach(scope, projections,', 'reach(scope, [],')],
+    caughtBy: ['views-right'],
+    world: 'views',
+  },
+  {
     name: 'a view is built from what retention has left of a stream',
     patches: [
       replace(

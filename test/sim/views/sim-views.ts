@@ -55,7 +55,7 @@ export class SimViews {
     const chance = () => Prng.seeded(seed, 15, chances++);
     const badProbability = chance().pick([0, 0.05, 0.15]);
     // A read lets its view catch up, so frequent reads would hide what only a lagging view gets wrong.
-    const readerThinkMs = chance().pick([20, 80]);
+    const readerThinkMs = chance().pick([15, 50]);
     this.#writers = customers.map((customer) => new Writer(customer, surroundings, chance(), badProbability));
     this.#deployer = new Deployer(surroundings, chance());
     this.#lastReader = new Reader('last-reader', surroundings, chance(), 0);
