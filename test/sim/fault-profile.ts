@@ -77,7 +77,7 @@ export interface FaultProfile {
   personReaderCount?: number;
   /** The writers of that world never pause, and keep all customers busy. */
   arePersonsBusy?: boolean;
-  /** Clients change customers and models, and read the views. No seed draws this: the world `views` has it. */
+  /** Clients change customers and models, and read the views. No seed draws this: the world `changingViews` has it. */
   hasChangingViews?: boolean;
   /** Processes that run the consumer. */
   consumerCount: number;

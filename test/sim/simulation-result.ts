@@ -33,7 +33,7 @@ export interface SimulationResult {
   people: PeopleCounts;
   /** All zero outside the world `personReadings`. */
   readings: ReadingCounts;
-  /** All zero outside the world `views`. */
+  /** All zero outside the world `changingViews`. */
   views: ViewCounts;
   simulatedMs: number;
   eventCount: number;

@@ -603,7 +603,7 @@ export function busyPersonReadings(profile: FaultProfile): FaultProfile {
  * Clients change customers and models, and read indexes and projections: see views/sim-views.ts. With a short tail in
  * memory, views that lag must scan the store.
  */
-export function views(profile: FaultProfile): FaultProfile {
+export function changingViews(profile: FaultProfile): FaultProfile {
   const { personReaderCount: _, ...world } = personReadings(profile);
   return {
     ...world,

@@ -98,13 +98,13 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['views-right'],
-    world: 'views',
+    world: 'changingViews',
   },
   {
     name: 'a removal does not let the projections catch up',
     patches: [replace('src/partition/erasure/removals.ts', 'reach(scope, projections,', 'reach(scope, [],')],
     caughtBy: ['views-right'],
-    world: 'views',
+    world: 'changingViews',
   },
   {
     name: 'a view is built from what retention has left of a stream',
@@ -116,7 +116,8 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['views-right'],
-    world: 'views',
+    world: 'changingViews',
+    firstSeed: 5,
   },
 ];
 

@@ -1,4 +1,4 @@
-/** What the world `views` has done, as plain data. The oracle knows nothing else, and imports nothing of the product. */
+/** What the world `changingViews` has done, as plain data. The oracle knows nothing else, and imports nothing of the product. */
 
 export const AGGREGATE_TYPES = ['plan', 'usage'] as const;
 export type AggregateType = (typeof AGGREGATE_TYPES)[number];

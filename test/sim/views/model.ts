@@ -1,4 +1,4 @@
-/** The models of the world `views`. Every total and key lists its events, so an answer shows which one is wrong. */
+/** The models of the world `changingViews`. Every total and key lists its events, so an answer shows which one is wrong. */
 import {
   customerModel,
   defineAggregate,

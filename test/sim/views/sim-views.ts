@@ -1,5 +1,5 @@
 /**
- * The world `views`: `npm run soak -- --world views --seeds 300`.
+ * The world `changingViews`: `npm run soak -- --world changingViews --seeds 300`.
  *
  * The law: at any moment, a read of a view either fails or equals a plain fold over the acknowledged events. It fails
  * for good only with a reason, and in the end every view either answers or names its reason.
@@ -30,7 +30,7 @@ const AT_START = { beganAtMs: 0, endedAtMs: 0 };
 const ANSWER_WITHIN_MS = 10_000;
 const RETRY_MS = 100;
 
-/** The clients of the world `views`, and the facts that their answers are checked against. */
+/** The clients of the world `changingViews`, and the facts that their answers are checked against. */
 export class SimViews {
   readonly clients: readonly RepeatingClient[];
   readonly counts = noViewCounts();

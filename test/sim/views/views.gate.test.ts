@@ -4,12 +4,12 @@ import { ringfoldSubject } from '../ringfold-subject.js';
 import { SeedTotals } from '../seed-totals.js';
 import { simulate } from '../simulation.js';
 import { failureText } from '../simulation-result.js';
-import { views } from '../worlds.js';
+import { changingViews } from '../worlds.js';
 
 it('a read of a view is right, or fails for a reason', async () => {
   const totals = new SeedTotals({ needsAllFaults: false });
   for (let seed = 1; seed <= times(5, 300); seed++) {
-    const result = await simulate(seed, { subject: ringfoldSubject(), adjust: views });
+    const result = await simulate(seed, { subject: ringfoldSubject(), adjust: changingViews });
     expect(result.failure && failureText(result)).toBeUndefined();
     totals.add(result);
   }
