@@ -19,5 +19,5 @@ export const checkProjection: typeof pure.checkProjection = (projection, events)
 
 /** Each test has a guard of its own, because another test may define a function of the same name. */
 function guardOfTest(): LoopGuard | undefined {
-  return Timeouts.areSupported() ? new RememberingGuard(new Timeouts()) : undefined;
+  return Timeouts.areSupported() ? new RememberingGuard(new Timeouts(), { hasRests: false }) : undefined;
 }

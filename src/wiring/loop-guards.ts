@@ -15,14 +15,14 @@ export function allowWatchdog(): void {
 }
 
 /** Undefined for the built-in model, which so pays nothing. */
-export async function loopGuardFor(model: Model): Promise<LoopGuard | undefined> {
+export async function loopGuardFor(model: Model, hasRests = true): Promise<LoopGuard | undefined> {
   if (!runsAuthorCode(model)) return undefined;
   if (isWatchdogAllowed) watchdog ??= Watchdog.start();
-  return new RememberingGuard((await watchdog) ?? new Timeouts());
+  return new RememberingGuard((await watchdog) ?? new Timeouts(), { hasRests });
 }
 
 /** Guards a model that a command runs without a node. */
 export async function guardedModel(model: Model): Promise<Model> {
-  const guard = await loopGuardFor(model);
+  const guard = await loopGuardFor(model, false);
   return guard === undefined ? model : new GuardedDefinitions(guard).model(model);
 }

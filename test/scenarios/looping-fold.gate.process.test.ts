@@ -10,7 +10,7 @@ it('a fold that loops fails for its customer, and no node of the cluster ends', 
 
   await runTask(client, 'bob', 'loops');
 
-  await expect(taskOf(client, 'bob')).rejects.toMatchObject(stopped('did not return within 4 s'));
+  await expect(taskOf(client, 'bob')).rejects.toMatchObject(stopped('did not return within 2 s'));
   for (const [at, node] of cluster.nodes.entries()) {
     await runTask(node.client, `ada-${at}`, 'returns');
     expect(await taskOf(node.client, `ada-${at}`)).toMatchObject({ state: { count: 1 } });

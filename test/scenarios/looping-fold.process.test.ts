@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import { runRingfold, startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
-import { waitUntil } from '../support/wait-until.js';
+import { patiently, waitUntil } from '../support/wait-until.js';
 import { LOOPING_MODEL, runTask, stopped, taskOf } from './looping-tasks.js';
 
 /** Longer than a call may take. */
@@ -39,6 +39,19 @@ describe('ringfold start', () => {
     process.kill(node.pid, 'SIGCONT');
     expect(await taskOf(client, 'ada')).toMatchObject({ state: { count: 1 } });
     expect(node.log()).not.toContain('did not return');
+  });
+
+  it('an index has a customer whose slow fold came right after a loop', async () => {
+    const { client } = await startNode();
+    await runTask(client, 'bob', 'loops');
+    await expect(taskOf(client, 'bob')).rejects.toMatchObject(stopped('did not return'));
+    await runTask(client, 'ada', 'lingers');
+    const found = await patiently(async () => {
+      const ids = [];
+      for await (const { customerId } of client.find('count', 1)) ids.push(customerId);
+      return ids;
+    });
+    expect(found).toEqual(['ada']);
   });
 
   it.each(['returns', 'slow'])('stops cleanly at a Ctrl-C after an append whose fold %s', async (how) => {

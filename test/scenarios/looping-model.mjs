@@ -16,7 +16,11 @@ const BEHAVIOURS = {
   slow() {
     console.error('the slow fold has begun');
     const before = process.cpuUsage();
-    while (process.cpuUsage(before).user < 1_000_000) for (let at = 0; at < 1e5; at++);
+    while (process.cpuUsage(before).user < 1_300_000) for (let at = 0; at < 1e5; at++);
+  },
+  lingers() {
+    const before = process.cpuUsage();
+    while (process.cpuUsage(before).user < 400_000) for (let at = 0; at < 1e5; at++);
   },
   listens() {
     process.once('SIGINT', () => console.error('the library has seen SIGINT'));

@@ -1,59 +1,68 @@
-import { type CallIdentity, LoopError, type LoopGuard } from '../../core/model/loop-guard.js';
+import { FoldGuard } from '../../core/model/fold-guard.js';
+import { type CallIdentity, LoopError, type LoopGuard, PostponedCall } from '../../core/model/loop-guard.js';
 import { type CallTimer, INTERRUPTED, Overrun } from './call-timer.js';
 
+/** @limit model CPU time for one call of a model's function. It is stopped, and fails as if it had thrown. */
+const CALL_CPU_MS_MAX = 2000;
 /**
- * @limit model CPU time for one call of a model's function. It is stopped, and fails as if it had thrown. Each loop
- * halves the time of that function, down to 125 ms, until it has not looped for ten minutes.
+ * @limit model CPU time for a call while its function rests after a loop. It fails with `UNAVAILABLE`, and gets its
+ * whole time after the rest, which grows from 4 s to a minute.
  */
-const CALL_CPU_MS_MAX = 4000;
-const HALVINGS_MAX = 5;
-const HALVED_MS = 600_000;
-/** Looping inputs that are remembered for each function. The oldest is forgotten, and would be tried again. */
+const RESTING_CPU_MS_MAX = 125;
+const REST_MS_MIN = 4000;
+const REST_MS_MAX = 60_000;
+/** After this long without a loop, the next rest is the shortest again. */
+const CALM_MS = 600_000;
+/** Inputs that are remembered for each function. The oldest is forgotten, and would be tried again. */
 const INPUTS_MAX = 10_000;
 /** States that are remembered for each input. */
 const STATES_MAX = 1000;
 
-interface KnownLoop {
-  readonly reason: string;
-  /** A call that had less than the whole time may only be slow, so it gets another chance. */
-  readonly untilMs: number;
-}
+/** Stands for the reason of a call that was stopped early, and may only be slow. */
+const UNDECIDED = '';
 
 /** What is known about a function that has looped. */
 interface History {
-  halvings: number;
-  halvedUntilMs: number;
-  /** By the digests of input and state. No customer's data is kept, and a redacted event is a new input. */
-  readonly loops: Map<string, Map<string, KnownLoop>>;
+  restMs: number;
+  restUntilMs: number;
+  /** Reasons by the digests of input and state. No customer's data is kept, and a redacted event is a new input. */
+  readonly stopped: Map<string, Map<string, string>>;
 }
 
-/** Stops calls with a timer, and remembers them. So one input stalls a node once, and many inputs stall it briefly. */
+/**
+ * Stops calls with a timer, and remembers them, so one input stalls a node once. Only a call that has had its whole time
+ * counts as a loop. Rests keep many looping inputs from stalling the node one after the other.
+ */
 export class RememberingGuard implements LoopGuard {
   readonly #timer: CallTimer;
-  readonly #cpuMsMax: number;
+  readonly #hasRests: boolean;
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, History>();
   #isInBatch = false;
-  /** Identifies the call in progress. It stays set if a batch is stopped in that call. */
+  /** Identifies the call in progress. It stays set if a batch is stopped in that call, like the two fields below. */
   #running: (() => CallIdentity) | undefined;
+  #isResting = false;
+  #secondRunsBefore = 0;
 
-  constructor(timer: CallTimer, { cpuMsMax = CALL_CPU_MS_MAX, nowMs = () => process.uptime() * 1000 } = {}) {
-    this.#cpuMsMax = cpuMsMax;
+  /** @param options.hasRests false if the process serves nobody, so that every call can have its whole time */
+  constructor(timer: CallTimer, { hasRests = true, nowMs = () => process.uptime() * 1000 } = {}) {
     this.#timer = timer;
+    this.#hasRests = hasRests;
     this.#nowMs = nowMs;
   }
 
   call<Result>(work: () => Result, identify: () => CallIdentity): Result {
     if (this.#running !== undefined) return work();
     const history = this.#histories.size === 0 ? undefined : this.#histories.get(functionOf(identify()));
+    this.#isResting = history !== undefined && this.#hasRests && history.restUntilMs > this.#nowMs();
     const input = history && this.#checkUnknown(history, identify());
-    const cpuMsMax = history === undefined ? this.#cpuMsMax : this.#cpuMsMax / 2 ** this.#halvingsOf(history);
+    const cpuMsMax = this.#isResting ? RESTING_CPU_MS_MAX : CALL_CPU_MS_MAX;
+    this.#secondRunsBefore = FoldGuard.secondRuns;
     this.#running = identify;
     try {
-      return this.#isInBatch ? this.#timer.runInBatch(work, cpuMsMax) : this.#timer.run(work, cpuMsMax);
+      return this.#isInBatch ? this.#timer.runInBatch(work, cpuMsMax) : this.#runAlone(work, cpuMsMax);
     } catch (thrown) {
-      if (thrown instanceof Overrun) this.#remember(identify(), thrown, input);
-      throw thrown;
+      throw thrown instanceof Overrun ? this.#remember(identify(), thrown, input) : thrown;
     } finally {
       this.#running = undefined;
     }
@@ -68,7 +77,7 @@ export class RememberingGuard implements LoopGuard {
     } catch (thrown) {
       const identify = this.#running as (() => CallIdentity) | undefined;
       if (!(thrown instanceof Overrun) || identify === undefined) throw thrown;
-      this.#remember(identify(), thrown);
+      if (!this.#hasReturnedOnce) this.#remember(identify(), thrown);
     } finally {
       this.#isInBatch = false;
       this.#running = undefined;
@@ -77,37 +86,59 @@ export class RememberingGuard implements LoopGuard {
     return work();
   }
 
-  /** Returns the digest of the input. @throws LoopError */
-  #checkUnknown({ loops }: History, identity: CallIdentity): string {
+  /** Whether the function has returned in the running call, and was run again to check it. */
+  get #hasReturnedOnce(): boolean {
+    return FoldGuard.secondRuns !== this.#secondRunsBefore;
+  }
+
+  #runAlone<Result>(work: () => Result, cpuMsMax: number): Result {
+    try {
+      return this.#timer.run(work, cpuMsMax);
+    } catch (thrown) {
+      if (!(thrown instanceof Overrun && this.#hasReturnedOnce)) throw thrown;
+      return this.#timer.run(work, 2 * cpuMsMax);
+    }
+  }
+
+  /** Returns the digest of the input. @throws LoopError, PostponedCall */
+  #checkUnknown(history: History, identity: CallIdentity): string {
     const input = digestOf(identity.input);
-    const known = loops.get(input)?.get(digestOf(identity.state));
-    if (known !== undefined && known.untilMs > this.#nowMs()) throw new LoopError(known.reason);
+    const reason = history.stopped.get(input)?.get(digestOf(identity.state));
+    if (reason === undefined) return input;
+    if (reason !== UNDECIDED) throw new LoopError(reason);
+    if (this.#isResting) throw new PostponedCall(identity.name);
     return input;
   }
 
-  #halvingsOf({ halvings, halvedUntilMs }: History): number {
-    return halvedUntilMs > this.#nowMs() ? halvings : 0;
-  }
-
-  /** @param inputBefore the digest from before the call, which may have changed its argument */
-  #remember(identity: CallIdentity, overrun: Overrun, inputBefore?: string): void {
+  /**
+   * Returns the error of the call.
+   * @param inputBefore the digest from before the call, which may have changed its argument
+   */
+  #remember(identity: CallIdentity, overrun: Overrun, inputBefore?: string): Error {
     const history = this.#histories.get(functionOf(identity)) ?? {
-      halvings: 0,
-      halvedUntilMs: 0,
-      loops: new Map(),
+      restMs: 0,
+      restUntilMs: Number.NEGATIVE_INFINITY,
+      stopped: new Map(),
     };
     this.#histories.set(functionOf(identity), history);
-    const halvings = this.#halvingsOf(history);
-    history.halvings = Math.min(halvings + 1, HALVINGS_MAX);
-    history.halvedUntilMs = this.#nowMs() + HALVED_MS;
+    const isLoop = !this.#isResting || overrun.bound === 'memory';
     // The memory may have gone into the argument, which would then be too large to encode.
     const input = inputBefore ?? (overrun.bound === 'memory' ? undefined : digestOf(identity.input));
-    if (input === undefined) return;
-    const isCertain = halvings === 0 || overrun.bound === 'memory';
-    const untilMs = isCertain ? Number.POSITIVE_INFINITY : history.halvedUntilMs;
-    const states = history.loops.get(input) ?? new Map<string, KnownLoop>();
-    setBounded(states, digestOf(identity.state), { reason: overrun.message, untilMs }, STATES_MAX);
-    setBounded(history.loops, input, states, INPUTS_MAX);
+    if (input !== undefined) {
+      const states = history.stopped.get(input) ?? new Map<string, string>();
+      setBounded(states, digestOf(identity.state), isLoop ? overrun.message : UNDECIDED, STATES_MAX);
+      setBounded(history.stopped, input, states, INPUTS_MAX);
+      // An input that is not remembered must get its verdict again, so it begins no rest.
+      if (isLoop) this.#beginRest(history);
+    }
+    return isLoop ? overrun : new PostponedCall(identity.name);
+  }
+
+  #beginRest(history: History): void {
+    const nowMs = this.#nowMs();
+    const isCalm = nowMs - history.restUntilMs >= CALM_MS;
+    history.restMs = isCalm ? REST_MS_MIN : Math.min(2 * history.restMs, REST_MS_MAX);
+    history.restUntilMs = nowMs + history.restMs;
   }
 }
 

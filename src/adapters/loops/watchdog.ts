@@ -166,8 +166,10 @@ export class Watchdog implements CallTimer {
       return work();
     } finally {
       // If the thread has just judged this call, its signal must arrive here. Later it would count as a Ctrl-C.
+      // The wait has many parts, so that a frozen machine uses up only one.
       if (Atomics.compareExchange(shared, CALL, call, NO_CALL) !== call)
-        Atomics.wait(shared, SLEEP, 0, SIGNAL_MS_MAX);
+        for (let waitedMs = 0; waitedMs < SIGNAL_MS_MAX; waitedMs += CHECK_INTERVAL_MS)
+          Atomics.wait(shared, SLEEP, 0, CHECK_INTERVAL_MS);
     }
   }
 

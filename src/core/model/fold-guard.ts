@@ -32,6 +32,8 @@ const STATES: MessageWords = {
  * returns becomes part of many states. So every result of a fold is frozen before it is used.
  */
 export class FoldGuard {
+  /** Counts the checks that run a function again. Their time must not make a slow function count as a loop. */
+  static secondRuns = 0;
   private readonly words: MessageWords;
   /** How many events each fold has been watched for. */
   private readonly watched = new Map<Folding['fold'], number>();
@@ -84,6 +86,7 @@ export class FoldGuard {
   /** Finds where a fold changes its input, by running it again on a mutable copy. */
   private changedPart(known: Folding, state: unknown, event: unknown): string | undefined {
     try {
+      FoldGuard.secondRuns++;
       const copy = toJson(state);
       try {
         known.fold(copy, event);

@@ -1,3 +1,4 @@
+import { RingfoldError } from '../errors.js';
 import type { LoopingFunction } from '../fold-problems.js';
 
 /** The port that stops an author's function which does not return. A simulation has none, and so stays repeatable. */
@@ -6,7 +7,7 @@ export interface LoopGuard {
    * Runs one call. It can be stopped at any point, without its `finally` blocks, and it can be run again. So `work` must
    * change nothing outside itself.
    * @param identify is only called once a function has looped
-   * @throws LoopError, at once if the same call has looped before
+   * @throws LoopError, at once if the same call has looped before; PostponedCall
    */
   call<Result>(work: () => Result, identify: () => CallIdentity): Result;
   /** Runs `work`, in which many calls cost as little as one. Like a call, it can be stopped and run again. */
@@ -26,4 +27,11 @@ export interface CallIdentity extends LoopingFunction {
 /** A function was stopped. The message is a reason like "it did not return within 4 s", and quotes no data. */
 export class LoopError extends Error {
   override readonly name = 'LoopError';
+}
+
+/** A call got only part of its time, and may only be slow. So nothing may be concluded from it. */
+export class PostponedCall extends RingfoldError {
+  constructor(functionName: string) {
+    super('UNAVAILABLE', `${functionName} has just looped, so its slow calls must wait; try again`);
+  }
 }

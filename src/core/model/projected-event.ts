@@ -1,5 +1,6 @@
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
+import { PostponedCall } from './loop-guard.js';
 import type { ProjectedEvent } from './view-types.js';
 
 /**
@@ -108,6 +109,8 @@ function failureOfState(event: ProjectedEvent): unknown {
     void event.state;
     return undefined;
   } catch (thrown) {
+    // The view's function must not see this error, because it might catch it and count the event without its state.
+    if (thrown instanceof PostponedCall) throw thrown;
     return thrown;
   }
 }

@@ -2,7 +2,7 @@ import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate, EventRule, FoldedEvent } from './aggregate.js';
 import { FoldGuard, type Folding, FROZEN } from './fold-guard.js';
-import { LoopError } from './loop-guard.js';
+import { LoopError, PostponedCall } from './loop-guard.js';
 import { type RuledEvent, ruleError } from './rule-errors.js';
 
 /** An event that a request would add to a stream. */
@@ -81,7 +81,7 @@ export class Rules {
     try {
       answer = rule(state, event);
     } catch (thrown) {
-      throw ruleError('RULE_FAILED', place, thrownText(thrown));
+      throw thrown instanceof PostponedCall ? thrown : ruleError('RULE_FAILED', place, thrownText(thrown));
     }
     if (typeof answer === 'string' && answer !== '') throw ruleError('RULE_REFUSED', place, answer);
     // A rejection that nobody handles would end the process.

@@ -4,7 +4,7 @@ import { LIMITS } from '../limits.js';
 import type { Aggregate } from './aggregate.js';
 import { type JsonValue, toJson } from './json.js';
 import { isJsonObject } from './json-value.js';
-import { LoopError } from './loop-guard.js';
+import { LoopError, PostponedCall } from './loop-guard.js';
 import type { FailedIn } from './model-fault.js';
 
 /** An event before it is stored: frozen, upcast to its newest version, and not yet checked against its schema. */
@@ -113,7 +113,8 @@ export function withoutSecrets(stages: readonly Stage[], event: IncomingEvent): 
     for (const field of stage.fields) {
       try {
         hidden = hide(stage, field, hidden);
-      } catch {
+      } catch (thrown) {
+        if (thrown instanceof PostponedCall) throw thrown;
         hidden = replaceAt(hidden, field.path, () => ({})) as IncomingEvent;
       }
     }
@@ -195,6 +196,7 @@ const CHANGED_FROZEN = /^Cannot (assign to read only|add|delete|define|redefine)
 
 /** Reports only the error's class and code. Its message may quote the event, so it is not shown or kept as a cause. */
 export function stageThrew(stage: Stage, event: IncomingEvent, thrown: unknown): RingfoldError {
+  if (thrown instanceof PostponedCall) return thrown;
   if (thrown instanceof LoopError) return stageFailed(stage, event, thrown.message);
   if (thrown instanceof TypeError && CHANGED_FROZEN.test(thrown.message))
     return stageFailed(stage, event, 'it tried to change the event, which is frozen');

@@ -3,6 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
+import { PostponedCall } from '../../core/model/loop-guard.js';
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
@@ -400,6 +401,7 @@ export class DeriveStep {
     thrown: unknown,
   ): void {
     const { customerId } = event;
+    this.#checkDecided(definition, thrown);
     if (counter instanceof EventKeys) this.#leaveOut(definition, counter, customerId, thrown);
     else {
       const error = stoppedAtEvent(definition, event, modelFailure(thrown));
@@ -409,11 +411,19 @@ export class DeriveStep {
 
   #leaveOut(definition: Derived, keys: StateKeys | EventKeys, customerId: string, thrown: unknown): void {
     const { viewProblems, viewVersions } = this.context.environment;
+    this.#checkDecided(definition, thrown);
     const error = modelFailure(thrown);
     const { leftOutKeys } = viewVersions;
     if (leftOutKeys.length > 0) viewProblems.recordLeftOut(this.listed(definition), customerId, error);
     else viewProblems.recordFailure(this.listed(definition), error);
     keys.leaveOut(customerId, leftOutKeys);
+  }
+
+  /** A view whose call is postponed waits for it. It counts as slow, so that the other views go on without it. */
+  #checkDecided(definition: Derived, thrown: unknown): void {
+    if (!(thrown instanceof PostponedCall)) return;
+    this.context.environment.slowViews.recordSlowStep(definition);
+    throw thrown;
   }
 
   /** Runs functions of the author for a view, and records what makes it slow. */
