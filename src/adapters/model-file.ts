@@ -14,6 +14,7 @@ import { BUILT_IN_MODEL, withPreviousModel } from '../core/model/rollout.js';
 import { isStage, type Stage } from '../core/model/stage.js';
 import type { Index, Projection } from '../core/model/view-types.js';
 import { builtInModel } from '../core/shop/built-in-model.js';
+import { lowerAsync } from './loops/lower-async.js';
 
 /**
  * A model file that imports these gets this process's own modules, wherever it lies. With its own copies, its errors
@@ -149,9 +150,11 @@ async function evaluate(path: string): Promise<unknown> {
   // Imported only now, because it takes longer to load than most commands take to run.
   const { createJiti } = await import('jiti');
   // No cache on disk: a model is small, and the node should write nowhere but into its data directory.
+  const compiler = createJiti(pathToFileURL(path).href, { fsCache: false });
   const jiti = createJiti(pathToFileURL(path).href, {
     fsCache: false,
     virtualModules: OWN_MODULES,
+    transform: (options) => ({ code: lowerAsync(compiler.transform(options), compiler) }),
   });
   try {
     return await evaluated(jiti, path);

@@ -12,7 +12,7 @@ function guarded() {
     time.stalledMs += cpuMsMax;
     throw new Overrun('time', cpuMsMax);
   };
-  const timer: CallTimer = { run, runInBatch: run, tryBatch: (work) => work() };
+  const timer: CallTimer = { run, runOnce: run, runInBatch: run, tryBatch: (work) => work() };
   const guard = new RememberingGuard(timer, { nowMs: () => time.nowMs });
   const call = (neededMs: number, input: unknown, state?: unknown, name = 'fold') =>
     guard.call(

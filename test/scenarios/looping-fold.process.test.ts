@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
@@ -11,8 +12,10 @@ import { LOOPING_MODEL, runTask, stopped, taskOf } from './looping-tasks.js';
 /** Longer than a call may take. */
 const FROZEN_MS = 6000;
 
-async function startNode(wrapper: string[] = []) {
-  const node = await startRingfold(await temporaryDirectory(), { args: ['--model', LOOPING_MODEL], wrapper });
+const LOOPING_STAGE = fileURLToPath(new URL('./looping-stage.mjs', import.meta.url));
+
+async function startNode(wrapper: string[] = [], model = LOOPING_MODEL) {
+  const node = await startRingfold(await temporaryDirectory(), { args: ['--model', model], wrapper });
   const client = connect({ address: node.address });
   onTestFinished(() => client.close());
   return { node, client };
@@ -52,6 +55,20 @@ describe('ringfold start', () => {
       return ids;
     });
     expect(found).toEqual(['ada']);
+  });
+
+  it.each(['loops', 'chains', 'spins'])('stops a stage that %s after an await', async (how) => {
+    const { node, client } = await startNode([], LOOPING_STAGE);
+    const options = { aggregate: 'note', deadlineMs: 60_000 };
+    const append = (id: string, how: string) => client.append(id, { type: 'noted', data: { how } }, options);
+    const [looping, other] = [append('bob', how), append('ada', 'returns')];
+    await expect(looping).rejects.toMatchObject({
+      code: 'STAGE_FAILED',
+      details: { reason: expect.stringContaining('did not return') },
+    });
+    await other;
+    expect(await client.get('ada', options)).toMatchObject({ state: { seen: true } });
+    await waitUntil(() => node.log().includes("stage 'wait' did not return"));
   });
 
   it.each(['returns', 'slow'])('stops cleanly at a Ctrl-C after an append whose fold %s', async (how) => {

@@ -42,6 +42,7 @@ const guard: LoopGuard = {
       isInCall = false;
     }
   },
+  callAsync: async (work, identify) => guard.call(work, identify),
   batch(work) {
     work();
     return work();

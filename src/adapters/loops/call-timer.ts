@@ -5,6 +5,8 @@ import { LoopError } from '../../core/model/loop-guard.js';
 export interface CallTimer {
   /** Runs one call. @throws Overrun */
   run<Result>(work: () => Result, cpuMsMax: number): Result;
+  /** Runs work that cannot be repeated, so any interruption ends it. @throws Overrun */
+  runOnce<Result>(work: () => Result, cpuMsMax: number): Result | typeof INTERRUPTED;
   /** Runs `work` with its calls, if that goes without an interruption. @throws Overrun for the call in progress */
   tryBatch<Result>(work: () => Result): Result | typeof INTERRUPTED;
   /** Runs one call of a batch. */
@@ -25,6 +27,16 @@ const CALL_BYTES_MAX = 512 * 1024 * 1024;
 export function callBytesMax(): number {
   const heapBytes = process.getBuiltinModule('node:v8').getHeapStatistics().heap_size_limit;
   return Math.min(CALL_BYTES_MAX, heapBytes / 4);
+}
+
+/** Returns a function that gives the CPU time since now. The process's time includes other threads, so the clock caps it. */
+export function cpuStopwatch(): () => number {
+  const cpuBefore = process.cpuUsage();
+  const beforeSeconds = process.uptime();
+  return () => {
+    const { user, system } = process.cpuUsage(cpuBefore);
+    return Math.min((user + system) / 1000, (process.uptime() - beforeSeconds) * 1000);
+  };
 }
 
 /** A call has passed one of its bounds. */

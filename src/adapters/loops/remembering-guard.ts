@@ -1,6 +1,7 @@
 import { FoldGuard } from '../../core/model/fold-guard.js';
 import { type CallIdentity, LoopError, type LoopGuard, PostponedCall } from '../../core/model/loop-guard.js';
-import { type CallTimer, INTERRUPTED, Overrun } from './call-timer.js';
+import { STOPPED, type StepRunner, withStepRunner } from './async-steps.js';
+import { type CallTimer, cpuStopwatch, INTERRUPTED, Overrun } from './call-timer.js';
 
 /** @limit model CPU time for one call of a model's function. It is stopped, and fails as if it had thrown. */
 const CALL_CPU_MS_MAX = 2000;
@@ -54,7 +55,7 @@ export class RememberingGuard implements LoopGuard {
   call<Result>(work: () => Result, identify: () => CallIdentity): Result {
     if (this.#running !== undefined) return work();
     const history = this.#histories.size === 0 ? undefined : this.#histories.get(functionOf(identify()));
-    this.#isResting = history !== undefined && this.#hasRests && history.restUntilMs > this.#nowMs();
+    this.#isResting = this.#rests(history);
     const input = history && this.#checkUnknown(history, identify());
     const cpuMsMax = this.#isResting ? RESTING_CPU_MS_MAX : CALL_CPU_MS_MAX;
     this.#secondRunsBefore = FoldGuard.secondRuns;
@@ -66,6 +67,44 @@ export class RememberingGuard implements LoopGuard {
     } finally {
       this.#running = undefined;
     }
+  }
+
+  callAsync(work: () => unknown, identify: () => CallIdentity): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const runner = this.#stepRunner(identify, reject);
+      Promise.resolve(withStepRunner(runner, () => this.call(work, identify))).then(resolve, reject);
+    });
+  }
+
+  /** The steps within one turn of the event loop share their time, because `for (;;) await null` never ends a turn. */
+  #stepRunner(identify: () => CallIdentity, fail: (error: Error) => void): StepRunner {
+    let turnMs: number | undefined;
+    const runner: StepRunner = (step) => {
+      if (this.#running !== undefined) return step();
+      if (turnMs === undefined)
+        process.getBuiltinModule('node:timers').setImmediate(() => {
+          turnMs = undefined;
+        });
+      turnMs ??= 0;
+      this.#isResting = this.#rests(this.#histories.get(functionOf(identify())));
+      const cpuMsMax = this.#isResting ? RESTING_CPU_MS_MAX : CALL_CPU_MS_MAX;
+      const usedMs = cpuStopwatch();
+      this.#running = identify;
+      try {
+        if (turnMs >= cpuMsMax) throw new Overrun('time', cpuMsMax);
+        const result = withStepRunner(runner, () => this.#timer.runOnce(step, cpuMsMax));
+        if (result !== INTERRUPTED) return result;
+        fail(new PostponedCall(identify().name, 'was interrupted'));
+      } catch (thrown) {
+        if (!(thrown instanceof Overrun)) throw thrown;
+        fail(this.#remember(identify(), thrown));
+      } finally {
+        this.#running = undefined;
+        turnMs += usedMs();
+      }
+      return STOPPED;
+    };
+    return runner;
   }
 
   batch<Result>(work: () => Result): Result {
@@ -84,6 +123,10 @@ export class RememberingGuard implements LoopGuard {
     }
     // Run the calls one by one, so that the looping one fails where its caller can catch that.
     return work();
+  }
+
+  #rests(history: History | undefined): boolean {
+    return history !== undefined && this.#hasRests && history.restUntilMs > this.#nowMs();
   }
 
   /** Whether the function has returned in the running call, and was run again to check it. */

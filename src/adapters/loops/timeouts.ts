@@ -1,6 +1,7 @@
 import {
   type CallTimer,
   callBytesMax,
+  cpuStopwatch,
   INTERRUPTED,
   Overrun,
   runInterruptibly,
@@ -35,12 +36,10 @@ export class Timeouts implements CallTimer {
     let leastBytes = Number.POSITIVE_INFINITY;
     for (let longestAttempts = 0; longestAttempts < 2; ) {
       leastBytes = Math.min(leastBytes, heapBytes());
-      const cpuBefore = process.cpuUsage();
+      const usedMs = cpuStopwatch();
       const result = runInterruptibly(work, { timeout: Math.ceil(timeoutMs), displayErrors: false });
       if (result !== INTERRUPTED) return result;
-      const { user, system } = process.cpuUsage(cpuBefore);
-      // The process's time includes other threads, such as the garbage collector's.
-      const cpuMs = Math.min((user + system) / 1000, timeoutMs);
+      const cpuMs = Math.min(usedMs(), timeoutMs);
       const filledBytes = Math.max(heapBytes() - leastBytes, 1);
       if (filledBytes >= this.#bytesMax) throw new Overrun('memory', cpuMsMax);
       if (cpuMs >= cpuMsMax) break;
@@ -49,6 +48,13 @@ export class Timeouts implements CallTimer {
       timeoutMs = Math.min(timeoutMs * growth, waitingMsMax);
     }
     throw new Overrun('time', cpuMsMax);
+  }
+
+  runOnce<Result>(work: () => Result, cpuMsMax: number): Result | typeof INTERRUPTED {
+    const usedMs = cpuStopwatch();
+    const result = runInterruptibly(work, { timeout: Math.ceil(cpuMsMax * MARGIN), displayErrors: false });
+    if (result === INTERRUPTED && usedMs() >= cpuMsMax) throw new Overrun('time', cpuMsMax);
+    return result;
   }
 
   tryBatch<Result>(work: () => Result): Result | typeof INTERRUPTED {

@@ -115,6 +115,11 @@ export class Watchdog implements CallTimer {
     return this.#timeouts.run(work, cpuMsMax);
   }
 
+  runOnce<Result>(work: () => Result, cpuMsMax: number): Result | typeof INTERRUPTED {
+    if (!this.#isActive) return this.#timeouts.runOnce(work, cpuMsMax);
+    return this.#enter(() => this.#watched(work, cpuMsMax));
+  }
+
   tryBatch<Result>(work: () => Result): Result | typeof INTERRUPTED {
     return this.#isActive ? this.#enter(work) : this.#timeouts.tryBatch(work);
   }

@@ -160,13 +160,26 @@ export class GuardedDefinitions {
 
   #stage(stage: Stage): Stage {
     const name = `stage '${stage.name}'`;
-    const forEvent = (event: IncomingEvent, work: () => unknown) =>
-      this.#run(work, () => ({ name, event: event.type, input: event, isShared: true }));
+    const identify = (event: IncomingEvent) => () => ({
+      name,
+      event: event.type,
+      input: event,
+      isShared: true,
+    });
     switch (stage.kind) {
       case 'filter':
-        return { ...stage, keep: (event) => forEvent(event, () => stage.keep(event)) };
+        return { ...stage, keep: (event) => this.#run(() => stage.keep(event), identify(event)) };
       case 'enrich':
-        return { ...stage, add: (event, call) => forEvent(event, () => stage.add(event, call)) };
+        return {
+          ...stage,
+          add: (event, call) =>
+            this.#guard
+              .callAsync(() => stage.add(event, call), identify(event))
+              .catch((thrown) => {
+                if (thrown instanceof LoopError) this.#onLoop({ name, event: event.type });
+                throw thrown;
+              }),
+        };
       case 'sanitize': {
         const fields = stage.fields.map(({ path, mask }) => ({
           path,

@@ -10,6 +10,8 @@ export interface LoopGuard {
    * @throws LoopError, at once if the same call has looped before; PostponedCall
    */
   call<Result>(work: () => Result, identify: () => CallIdentity): Result;
+  /** Like `call`, and also stops the code after an `await` in a model file. That code is never run again. */
+  callAsync(work: () => unknown, identify: () => CallIdentity): Promise<unknown>;
   /** Runs `work`, in which many calls cost as little as one. Like a call, it can be stopped and run again. */
   batch<Result>(work: () => Result): Result;
 }
@@ -31,7 +33,7 @@ export class LoopError extends Error {
 
 /** A call got only part of its time, and may only be slow. So nothing may be concluded from it. */
 export class PostponedCall extends RingfoldError {
-  constructor(functionName: string) {
-    super('UNAVAILABLE', `${functionName} has just looped, so its slow calls must wait; try again`);
+  constructor(functionName: string, reason = 'has just looped, so its slow calls must wait') {
+    super('UNAVAILABLE', `${functionName} ${reason}; try again`);
   }
 }
