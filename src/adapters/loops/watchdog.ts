@@ -75,6 +75,8 @@ const THREAD = `
     for (;;) {
       const call = Atomics.load(shared, ${CALL});
       const verdict = call > 0 ? follow(call) : void sleep();
+      // If the call has added a listener for the signal, the signal would stop the node instead of the call.
+      if (Atomics.load(shared, ${IS_ACTIVE}) === 0) continue;
       if (verdict !== undefined && Atomics.compareExchange(shared, ${CALL}, call, verdict) === call)
         process.kill(process.pid, 'SIGINT');
     }
