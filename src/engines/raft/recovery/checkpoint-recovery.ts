@@ -1,3 +1,4 @@
+import { encodeCursor } from '../../../codec/checkpoint.js';
 import { decodeConsumedStream, encodeConsumedStream } from '../../../codec/consumed-stream.js';
 import {
   decodeCheckpoints,
@@ -10,6 +11,7 @@ import { customerHash } from '../../../core/hash.js';
 import { decodeKey } from '../../../core/model/ordered-key.js';
 import { SEGMENTS_CHECKPOINT_ID } from '../../../core/model/segment-events.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../../core/stream/checkpoints.js';
+import { hasSharedTotals } from '../../../core/stream/checkpoints-chunk.js';
 import type { ConsumedStream, Origin } from '../../../core/stream/consumer-stream-state.js';
 import { headOf } from '../../../core/stream/records.js';
 import { consumerOf } from '../../../partition/consumers/consumer-checkpoints.js';
@@ -17,6 +19,9 @@ import { customerAddress, parseDerivedKey, type SlotKeys } from '../../../partit
 import { DERIVED_ROW_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import { decodeIntact, type Recovery } from './store-under-recovery.js';
+
+/** A restarted checkpoint skips more saves than its log can hold unapplied, so that none of them fits it. */
+const SAVES_SKIPPED = 2 ** 24;
 
 /**
  * Checks and repairs the views and consumers of one partition. Indexes and projections are dropped, and the node rebuilds
@@ -121,6 +126,34 @@ export async function restartSegments(recovery: Recovery, keys: SlotKeys): Promi
   const keepers = all.keepers.filter(({ id }) => id !== SEGMENTS_CHECKPOINT_ID);
   if (keepers.length < all.keepers.length)
     recovery.put(keys.checkpoints(), encodeCheckpoints({ ...all, keepers }));
+}
+
+/**
+ * Empties the totals that customers share, so that the partition counts its own customers again. A split or a restore
+ * leaves a customer's share in another partition, so if only one of them counted again, events would be missing or count
+ * twice.
+ */
+export async function restartSharedTotals(recovery: Recovery, keys: SlotKeys): Promise<void> {
+  const { value: all = NO_CHECKPOINTS } = await recovery.read(keys.checkpoints(), decodeCheckpoints);
+  const shared = all.keepers.filter(hasSharedTotals);
+  if (shared.length === 0) return;
+  for (const { number } of shared) {
+    const range = { start: keys.ofCheckpoint('total', number), end: keys.ofCheckpoint('total', number + 1) };
+    for await (const page of recovery.pages(range)) for (const { key } of page) recovery.delete(key);
+  }
+  // The checkpoints stay, because a view without one is not built over truncated streams. Their new numbers void what
+  // removals have recorded as counted.
+  const restarted = shared.map((record, at) => ({
+    ...record,
+    number: all.nextNumber + at,
+    counter: record.counter + SAVES_SKIPPED,
+    cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),
+  }));
+  const keepers = [...all.keepers.filter((record) => !shared.includes(record)), ...restarted];
+  recovery.put(
+    keys.checkpoints(),
+    encodeCheckpoints({ keepers, nextNumber: all.nextNumber + shared.length }),
+  );
 }
 
 /**

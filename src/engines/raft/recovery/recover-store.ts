@@ -27,7 +27,7 @@ import { FOUNDING_KEY, SlotKeys } from '../../../partition/rows/keys.js';
 import type { Random } from '../../../ports/random.js';
 import type { SalvagedLog } from '../../../ports/recoverable-storage.js';
 import { CLUSTER_GROUP } from '../group-ids.js';
-import { restartSegments } from './checkpoint-recovery.js';
+import { restartSegments, restartSharedTotals } from './checkpoint-recovery.js';
 import { finishedRestoreOf, restorationOf } from './detect-finished-restore.js';
 import { PartitionRecovery } from './partition-recovery.js';
 import { type ClusterRole, checkRaftRows, repairRaftRows } from './raft-rows.js';
@@ -70,6 +70,8 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   if (founding !== undefined) await checkRaftRows(recovery, layout, role);
   const restore = await finishedRestoreOf(recovery, layout);
   const partitions: RecoveredPartition[] = [];
+  // The partitions whose totals may include each other's customers.
+  const mixed: { slot: number; isRepaired: boolean }[] = [];
   for (const replica of layout.replicas) {
     const { group, place } = replica;
     if (group === CLUSTER_GROUP) continue;
@@ -78,9 +80,17 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
     const { phase, restoreId, restoredAtIndex } = await restorationOf(recovery, replica);
     const isUnfinished = phase === 'filling' && restoreId !== restore?.restoreId;
     const restored = isUnfinished ? 'partly' : restoredAtIndex > 0 ? 'wholly' : undefined;
-    const partition = new PartitionRecovery(recovery, replica, layout.rangeSinceSplit(replica), restored);
-    partitions.push(await partition.run(isUnsure, markOf(options.random.uuid())));
+    const range = layout.rangeSinceSplit(replica);
+    const partition = new PartitionRecovery(recovery, replica, range, restored);
+    const result = await partition.run(isUnsure, markOf(options.random.uuid()));
+    partitions.push(result);
+    if (range !== undefined || restored === 'wholly')
+      mixed.push({ slot: replica.slot, isRepaired: isUnsure || result.state !== 'healthy' });
   }
+  if (mixed.some(({ isRepaired }) => isRepaired))
+    for (const { slot, isRepaired } of mixed)
+      if (!isRepaired) await restartSharedTotals(recovery, new SlotKeys(slot));
+  await recovery.flush();
   if (Object.keys(log.lost).length > 0)
     for (const { group, slot } of layout.replicas)
       if (group !== CLUSTER_GROUP) await restartSegments(recovery, new SlotKeys(slot));
