@@ -4,6 +4,7 @@
  * are marked as partial, for `ringfold status`.
  */
 import { decodeCursor } from '../../codec/checkpoint.js';
+import { decodeCommit } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
@@ -83,7 +84,7 @@ export class TruncatedBuilds {
     await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes);
   }
 
-  /** Returns a customer whose truncated events the view lacks. The rows that a backup has brought include them. */
+  /** Returns a customer whose truncated events the view lacks. The rows from a backup may include them. */
   async #findTruncatedStream(view: Derived): Promise<string | undefined> {
     const scope = this.#scope;
     const record = this.#recordOf(view);
@@ -91,10 +92,16 @@ export class TruncatedBuilds {
     const isTruncated = ({ key }: { key: Uint8Array }) => {
       const { customerId, aggregateType, hash } = parseStreamKey(key)!;
       if (aggregateType !== view.aggregateType) return false;
-      if (restored.some(({ range }) => range.start <= hash && hash < range.end)) return false;
       const address = customerAddress('', customerId, hash);
       const head = headOf(scope.customer(address, 'peek'), aggregateType);
-      return head !== undefined && stateBefore(scope, address, head) !== undefined;
+      if (head === undefined || stateBefore(scope, address, head) === undefined) return false;
+      const passed = restored.filter(({ range }) => range.start <= hash && hash < range.end);
+      if (passed.length === 0) return true;
+      // Retention waits until the views stand just before the first event that stays. With `--until`, a view can come
+      // from an earlier backup than the truncation.
+      const first = scope.get(scope.keys.commit(address, aggregateType, head.firstRevision));
+      const originIndex = (first && decodeCommit(first).originIndex) ?? 0;
+      return passed.every(({ fromIndex }) => fromIndex < originIndex - 1);
     };
     for await (const rows of scope.pages(scope.keys.all('cut'), PAGE_ROWS)) {
       const row = await withRows(scope, () => rows.find(isTruncated), expectCustomers(scope, rows));

@@ -80,15 +80,19 @@ async function aSource(partitions: number): Promise<TestCluster> {
   const { client } = source;
   await Promise.all(Array.from({ length: 30 }, (_, at) => weigh(client, `s${at}`, `p${at}`, at % 4)));
   await weigh(client, 'gone', 'lost', 99);
+  await fillDock(client);
+  await client.remove('gone');
+  return source;
+}
+
+async function fillDock(client: Client): Promise<void> {
   for (let at = 0; at < 27; at++) await weigh(client, 'dock', `d${at}`);
   // The stream is too long from 28 events on. Retention would wait an hour if the views had not counted the old ones.
   await answers(client);
   const last = [27, 28, 29, 30, 31].map((at) => ({ type: 'weighed', data: { parcel: `d${at}`, grams: 5 } }));
   await client.append('dock', last, ofScale);
   await answers(client);
-  await client.remove('gone');
   await waitUntil(async () => (await collect(client.read('dock', ofScale))).length < 32, 'the truncation');
-  return source;
 }
 
 describe('indexes and projections after a restore', () => {
@@ -232,6 +236,31 @@ describe('indexes and projections after a restore', () => {
     await target.restore(directory);
     expect(await answers(target.client)).toEqual(await answers(source.client));
   });
+
+  it.each([
+    { truncated: 'before', isPartial: false },
+    { truncated: 'after', isPartial: true },
+  ])(
+    'are partial: $isPartial, with --until and a truncation $truncated their backup',
+    async ({ isPartial }) => {
+      const source = await TestCluster.start({ partitions: 1, aggregates });
+      const { client } = source;
+      await weigh(client, 's1', 'early');
+      await (isPartial ? answers(client) : fillDock(client));
+      const first = await source.backUp();
+      if (isPartial) await fillDock(client);
+      const until = new Date();
+      await waitUntil(() => Date.now() > until.getTime());
+      await weigh(client, 's1', 'too-late');
+      const second = await source.backUp({ since: first });
+
+      const target = await TestCluster.start({ partitions: 2, aggregates });
+      await target.restore(second, '--until', until.toISOString());
+      expect((await target.client.for('by-weight').get(5)) !== 33).toBe(isPartial);
+      const { stdout } = await target.run(['status']);
+      expect(stdout.includes("'by-weight' version 1 is partial")).toBe(isPartial);
+    },
+  );
 
   it('come from the last backup before --until, or are rebuilt', async () => {
     const source = await aSource(3);
