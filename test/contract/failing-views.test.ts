@@ -246,6 +246,46 @@ describe('an index that throws', () => {
     expect(await found('cents')).toEqual(['ada 5', 'bob 1']);
     expect(await statusOf('cents')).toBeUndefined();
   });
+
+  it('does not quote a redacted value in the status', async () => {
+    const quoting = defineIndex({
+      name: 'quoting',
+      version: 1,
+      of: usage,
+      keys: ({ plan }) => {
+        throw new Error(`unknown plan ${plan}`);
+      },
+    });
+    await start([quoting]);
+    await node.store.append(anAppend('ada', [anEvent('chosen', { plan: 'secret' })], USAGE), anyCall);
+    await found('quoting');
+    expect((await statusOf('quoting'))?.lastFailure).toContain('secret');
+    const replacement = utf8Bytes('"x"');
+    await node.store.redact(
+      { customerId: 'ada', ...USAGE, revision: 0, path: ['plan'], replacement },
+      anyCall,
+    );
+    expect(await statusOf('quoting')).toMatchObject({
+      failures: 1,
+      lastFailure: expect.not.stringContaining('secret'),
+    });
+  });
+
+  it('is reported as slow if it takes long to fail', async () => {
+    let busyMs = 0;
+    const keys = () => {
+      busyMs += 200;
+      throw new Error('too late');
+    };
+    await start([defineIndex({ name: 'late', version: 1, of: usage, keys })], {
+      ...systemClock,
+      monotonicMs: () => systemClock.monotonicMs() + busyMs,
+      cpuMs: () => busyMs,
+    });
+    await charge('ada', 5);
+    await found('late');
+    expect((await statusOf('late'))?.slowestMs).toBeGreaterThan(0);
+  });
 });
 
 describe('a build over a truncated stream', () => {

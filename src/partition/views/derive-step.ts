@@ -2,7 +2,6 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { PostponedCall } from '../../core/model/loop-guard.js';
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
@@ -15,7 +14,6 @@ import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.j
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
 import type { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
-import { cpuMsOf } from '../../ports/clock.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import { wasCountedBefore } from '../history/counted-before.js';
 import type { PartitionScope } from '../partition-scope.js';
@@ -29,7 +27,8 @@ import { stateOfListedEvents, UnparsedEvent } from './built-in-keys.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
-import { BLOCKING_MS, type SlowViews, STEP_MS_MAX } from './slow-views.js';
+import type { SlowViews } from './slow-views.js';
+import { StepTimer } from './step-timer.js';
 import { type Stop, stoppedAtEvent } from './stop.js';
 import type { ViewProblems } from './view-problems.js';
 import type { ViewVersions } from './view-versions.js';
@@ -59,13 +58,6 @@ export interface DeriveContext {
   environment: ViewEnvironment;
 }
 
-/**
- * CPU time of an index or projection function for one event. Past this limit, `ringfold status` reports the function
- * as slow.
- */
-const DERIVE_MS_MAX = 50;
-/** Reading the CPU time costs more than most functions, so one reading serves for this long. */
-const CPU_READING_MS_MAX = 2;
 /** The event that takes an entry past this size is its last one. */
 const ENTRY_BYTES_MAX = 512 * 1024;
 /**
@@ -90,11 +82,7 @@ export class DeriveStep {
   private readonly counters: DefinedCounter[] = [];
   /** Set while the author's functions run, if they have asked for a state that is not folded yet. */
   private lateState: Promise<unknown> | undefined;
-  /** The time that each of the author's views has taken in this step. */
-  readonly #spentMs = new Map<Derived, number>();
-  #isOverdue = false;
-  #cpuMs = 0;
-  #cpuReadAtMs = Number.NEGATIVE_INFINITY;
+  readonly #timer: StepTimer;
 
   /** @param views with their checkpoints; a new view has none */
   constructor(
@@ -106,6 +94,7 @@ export class DeriveStep {
     this.views = views;
     this.cacheUse = cacheUse;
     const { scope, environment } = context;
+    this.#timer = new StepTimer(scope.clock, environment);
     for (const [definition, record] of views) {
       const totalRowOf = (key: Uint8Array) =>
         record && scope.get(scope.keys.ofCheckpoint('total', record.number, key));
@@ -129,7 +118,7 @@ export class DeriveStep {
   }
 
   get isFull(): boolean {
-    return this.#isOverdue || this.sizeBytes >= ENTRY_BYTES_MAX || this.keyCount >= ENTRY_KEYS_MAX;
+    return this.#timer.isOverdue || this.sizeBytes >= ENTRY_BYTES_MAX || this.keyCount >= ENTRY_KEYS_MAX;
   }
 
   /** The entry is too large even to finish the current append. */
@@ -214,7 +203,7 @@ export class DeriveStep {
       const fold = () =>
         stateOfListedEvents(aggregate, definitions, commits) ??
         this.stateAfter(customerId, aggregateType, commits);
-      const state = this.timed(definitions[0]!, fold);
+      const state = this.#timer.run(definitions[0]!, fold);
       if (state instanceof Promise) return state.then(indexState, recover);
       indexState(state);
       return undefined;
@@ -228,7 +217,7 @@ export class DeriveStep {
     if (state === undefined) return;
     for (const index of indexes) {
       try {
-        this.timed(index.definition, () => index.update(customerId, state));
+        this.#timer.run(index.definition, () => index.update(customerId, state));
       } catch (thrown) {
         this.#leaveOut(index.definition, index, customerId, thrown);
       }
@@ -369,7 +358,7 @@ export class DeriveStep {
   /** Returns the state that the counter has to wait for, if any. */
   private countOne(defined: DefinedCounter, event: ProjectedEvent): Promise<unknown> | undefined {
     try {
-      this.timed(defined.definition, () => defined.counter.count(event));
+      this.#timer.run(defined.definition, () => defined.counter.count(event));
     } catch (thrown) {
       if (this.lateState === undefined) this.#fail(defined, event, thrown);
     }
@@ -414,8 +403,9 @@ export class DeriveStep {
     this.#checkDecided(definition, thrown);
     const error = modelFailure(thrown);
     const { leftOutKeys } = viewVersions;
-    if (leftOutKeys.length > 0) viewProblems.recordLeftOut(this.listed(definition), customerId, error);
-    else viewProblems.recordFailure(this.listed(definition), error);
+    const view = this.listed(definition);
+    if (leftOutKeys.length === 0) viewProblems.recordFailure(view, error);
+    else viewProblems.recordLeftOut(view, customerId, error, this.context.scope.appliedIndex);
     keys.leaveOut(customerId, leftOutKeys);
   }
 
@@ -424,31 +414,6 @@ export class DeriveStep {
     if (!(thrown instanceof PostponedCall)) return;
     this.context.environment.slowViews.recordSlowStep(definition);
     throw thrown;
-  }
-
-  /** Runs functions of the author for a view, and records what makes it slow. */
-  private timed<Result>(definition: Derived, derive: () => Result): Result {
-    if (isBuiltInViewVersion(definition.version)) return derive();
-    const { clock } = this.context.scope;
-    const { slowViews, viewProblems } = this.context.environment;
-    const beganAtMs = clock.monotonicMs();
-    if (beganAtMs - this.#cpuReadAtMs >= CPU_READING_MS_MAX) {
-      this.#cpuReadAtMs = beganAtMs;
-      this.#cpuMs = cpuMsOf(clock);
-    }
-    const result = derive();
-    let usedMs = clock.monotonicMs() - beganAtMs;
-    // Confirm a slow call by its CPU time, because the machine may have been busy with something else.
-    if (usedMs > BLOCKING_MS) usedMs = Math.min(usedMs, cpuMsOf(clock) - this.#cpuMs);
-    if (usedMs > BLOCKING_MS) slowViews.recordBlocking(definition, usedMs);
-    if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(this.listed(definition), usedMs);
-    const spentMs = (this.#spentMs.get(definition) ?? 0) + usedMs;
-    this.#spentMs.set(definition, spentMs);
-    if (spentMs >= STEP_MS_MAX) {
-      this.#isOverdue = true;
-      slowViews.recordSlowStep(definition);
-    }
-    return result;
   }
 
   /** A view that both models of a rollout define is reported once, under its new definition. */

@@ -27,6 +27,7 @@ import {
 } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { customerPart } from '../write/apply-checkpoint-changes.js';
+import { lastErasureIndex } from './last-erasure.js';
 
 /** The most rows that one read of a scan returns. */
 const PAGE_ROWS = 64;
@@ -76,15 +77,24 @@ export async function readPostings(
 export interface LeftOut {
   readonly count: number;
   readonly customerId: string;
+  /** The last removal or redaction of that customer's stream. */
+  readonly erasedAtIndex: number;
 }
 
-export async function readLeftOut(scope: PartitionScope, checkpoint: number): Promise<LeftOut | undefined> {
+export async function readLeftOut(
+  scope: PartitionScope,
+  { number: checkpoint, aggregateType }: CheckpointRecord,
+): Promise<LeftOut | undefined> {
   const count = await countByEncoded(scope, checkpoint, LEFT_OUT_KEY);
   if (count === 0) return undefined;
   const range = { start: LEFT_OUT_KEY, end: AFTER_LEFT_OUT };
   const query = { range, after: undefined, limit: 1, isDescending: false };
-  for await (const { who } of postings(scope, checkpoint, query))
-    if (scope.keys.has(asBuffer(who).readUInt32BE())) return { count, customerId: addressOf(who).customerId };
+  for await (const { who } of postings(scope, checkpoint, query)) {
+    const { customerId, hash } = addressOf(who);
+    if (!scope.keys.has(hash)) continue;
+    const erasedAtIndex = await withRows(scope, () => lastErasureIndex(scope, customerId, aggregateType));
+    return { count, customerId, erasedAtIndex };
+  }
   return undefined;
 }
 

@@ -3,10 +3,6 @@ import type { Clock } from '../../ports/clock.js';
 
 type View = Index | Projection;
 
-/** A view whose functions take this long in one step is slow. The step ends, and the view leaves the track that it shares. */
-export const STEP_MS_MAX = 100;
-/** A call that takes this long has blocked the node, because the scheduler cannot interrupt it. */
-export const BLOCKING_MS = 10;
 /** A view counts as slow for this long after its last slow step. */
 const SLOW_FOR_MS = 60_000;
 /** The rest after a call that has blocked the node for longer than this lets the waiting requests through as well. */

@@ -12,9 +12,10 @@ import { within } from '../../ports/clock.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
+import { ExpiredSweep } from './expired-sweep.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
 import { whyNotRebuilt } from './replaced-totals.js';
-import { compactedTotals, expiredTotals, type KeyLifetime, Sweep } from './stale-rows.js';
+import { compactedTotals, type KeyLifetime } from './stale-rows.js';
 import type { Stop } from './stop.js';
 import { TruncatedBuilds } from './truncated-builds.js';
 import { isEarlierVersion } from './view-ids.js';
@@ -29,8 +30,6 @@ import type { EagerViews } from './write-pacer.js';
 const STEPS_MAX = 16;
 /** This many appends fill a step, so waiting for more gains nothing. */
 const BACKLOG_APPENDS = 256;
-const SWEEP_INTERVAL_MS_MIN = 60_000;
-const SWEEPS_IN_A_LIFE = 10;
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
 
 /**
@@ -45,6 +44,7 @@ export class Deriver implements EagerViews {
   private readonly sources: ViewSources;
   private readonly scope: PartitionScope;
   readonly #meter: BuildMeter;
+  readonly #expired: ExpiredSweep;
   readonly #moved: MovedSweep;
   readonly #stops: ViewStops;
   readonly #truncated: TruncatedBuilds;
@@ -72,6 +72,7 @@ export class Deriver implements EagerViews {
     this.sources = new ViewSources(scope, lookups, environment);
     this.scope = scope;
     this.#meter = new BuildMeter(scope);
+    this.#expired = new ExpiredSweep(scope);
     this.#moved = new MovedSweep(scope, isConsumed);
     this.#stops = new ViewStops(scope);
     this.#truncated = new TruncatedBuilds(scope);
@@ -262,7 +263,7 @@ export class Deriver implements EagerViews {
       await Track.saveTogether(resting);
       return true;
     }
-    return (await this.#moved.step(tracks)) || (isCaughtUp && (await this.deleteExpired(tracks)));
+    return (await this.#moved.step(tracks)) || (isCaughtUp && (await this.#expired.step(tracks)));
   }
 
   /** Takes the step that brings a view forward. */
@@ -287,7 +288,9 @@ export class Deriver implements EagerViews {
   #loadedTracks(): Track[] | undefined {
     this.scope.check();
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the views are being loaded again; try again');
-    if (this.loadedRevision !== this.environment.viewVersions.revision) this.unload();
+    // Unloading restarts a load in progress, so a steady stream of queries would never let it end.
+    if (this.tracks !== undefined && this.loadedRevision !== this.environment.viewVersions.revision)
+      this.unload();
     return this.tracks;
   }
 
@@ -442,26 +445,6 @@ export class Deriver implements EagerViews {
       track.absorb(other);
       tracks.splice(tracks.indexOf(other), 1);
     }
-  }
-
-  /** Deletes some expired totals, if a sweep is due. Returns false if there are none. */
-  private async deleteExpired(tracks: readonly Track[]): Promise<boolean> {
-    const nowMs = this.scope.clock.monotonicMs();
-    for (const track of tracks) {
-      const livesMs = [...track.views.keys()].flatMap((view) =>
-        view.kind === 'projection' && view.expiresAfterMs !== undefined ? [view.expiresAfterMs] : [],
-      );
-      const intervalMs = Math.max(SWEEP_INTERVAL_MS_MIN, Math.min(...livesMs) / SWEEPS_IN_A_LIFE);
-      if (livesMs.length === 0 || nowMs - track.sweptAtMs < intervalMs) continue;
-      const sweep = track.expirySweep ?? new Sweep();
-      track.expirySweep = sweep;
-      const hasDeleted = await track.amend((_, { number }) => expiredTotals(this.scope, number, sweep));
-      if (hasDeleted || !sweep.isDone) return true;
-      track.expirySweep = undefined;
-      track.sweptAtMs = nowMs;
-      return false;
-    }
-    return false;
   }
 }
 

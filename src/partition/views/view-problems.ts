@@ -9,6 +9,9 @@ import type { LeftOut } from './read-keys.js';
 type View = Index | Projection;
 type Problems = Pick<DerivedStatus, 'failures' | 'lastFailure' | 'isChanged' | 'slowestMs'>;
 
+/** Why an index has left a customer out, and the partition's applied index at that time. */
+type Reason = { readonly message: string; readonly index: number };
+
 const REASONS_MAX = 16;
 const NO_PROBLEMS: Problems = { failures: 0, lastFailure: '', isChanged: false, slowestMs: 0 };
 
@@ -21,7 +24,7 @@ export class ViewProblems {
   private readonly byView = new Map<View, Problems>();
   private readonly withMergedRuns = new Set<View>();
   /** For each index, why it has left out some customers. */
-  readonly #reasons = new Map<View, Map<string, string>>();
+  readonly #reasons = new Map<View, Map<string, Reason>>();
   readonly #stopped = new Set<View>();
 
   constructor(logger: Logger) {
@@ -32,7 +35,11 @@ export class ViewProblems {
   of(view: View, leftOut: readonly LeftOut[] = []): Problems {
     const known = this.byView.get(view) ?? NO_PROBLEMS;
     if (leftOut.length === 0) return known;
-    const reasons = leftOut.map(({ customerId }) => this.#reasons.get(view)?.get(customerId));
+    const reasons = leftOut.map(({ customerId, erasedAtIndex }) => {
+      const reason = this.#reasons.get(view)?.get(customerId);
+      // A reason from before a redaction or a removal may quote the erased data.
+      return reason !== undefined && reason.index >= erasedAtIndex ? reason.message : undefined;
+    });
     return {
       ...known,
       failures: leftOut.reduce((sum, { count }) => sum + count, known.failures),
@@ -43,11 +50,12 @@ export class ViewProblems {
   }
 
   /** An index has left out a customer or an event, and its rows have a mark for that. */
-  recordLeftOut(index: View, customerId: string, error: RingfoldError): void {
-    const reasons = this.#reasons.get(index) ?? new Map<string, string>();
-    if (reasons.size === 0) this.#warnOfFailure(index, error);
-    if (reasons.size < REASONS_MAX || reasons.has(customerId)) reasons.set(customerId, error.message);
-    this.#reasons.set(index, reasons);
+  recordLeftOut(view: View, customerId: string, error: RingfoldError, index: number): void {
+    const reasons = this.#reasons.get(view) ?? new Map<string, Reason>();
+    if (reasons.size === 0) this.#warnOfFailure(view, error);
+    if (reasons.size < REASONS_MAX || reasons.has(customerId))
+      reasons.set(customerId, { message: error.message, index });
+    this.#reasons.set(view, reasons);
   }
 
   /** A failure that no row records, so that only this node knows of it, until it restarts. */

@@ -1,10 +1,8 @@
 import { RingfoldError } from '../../core/errors.js';
-import { customerHash } from '../../core/hash.js';
-import { redactedAtIndex } from '../../core/stream/records.js';
 import type { PartitionScope } from '../partition-scope.js';
-import { customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import type { Derived } from './derive-step.js';
+import { lastErasureIndex } from './last-erasure.js';
 import type { Stop } from './stop.js';
 import { isBuilt } from './view-progress.js';
 
@@ -54,8 +52,6 @@ export class ViewStops {
   }
 
   #hasChanged({ view: { aggregateType }, customerId, readAtIndex }: Stop): boolean {
-    const tombstone = this.#scope.tombstone(customerAddress('', customerId, customerHash('', customerId)));
-    const removed = tombstone?.streams.find((stream) => stream.aggregateType === aggregateType);
-    return Math.max(removed?.index ?? 0, redactedAtIndex(tombstone, aggregateType)) > readAtIndex;
+    return lastErasureIndex(this.#scope, customerId, aggregateType) > readAtIndex;
   }
 }

@@ -13,7 +13,6 @@ import type { PlacedCommit } from '../read/recorded-event.js';
 import { type ExpectRows, withRows } from '../rows/prefetch-rows.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
-import type { Sweep } from './stale-rows.js';
 import type { Stop } from './stop.js';
 import { isBuiltInIndexId, isEarlierVersion } from './view-ids.js';
 import { countedShare } from './view-progress.js';
@@ -50,10 +49,6 @@ export class Track {
   unknownEvent: { aggregateType: string; error: RingfoldError } | undefined;
   /** Set when a step has met an event that one of the projections cannot count. */
   stop: Stop | undefined;
-  /** The sweep of expired totals, while one runs. */
-  expirySweep: Sweep | undefined;
-  /** When the last such sweep ended. */
-  sweptAtMs = Number.NEGATIVE_INFINITY;
   /** The track has reached the tail once, so only later writes can make it lag. */
   hasCaughtUp: boolean;
   readonly context: DeriveContext;

@@ -202,7 +202,7 @@ export class ViewsJob implements Job {
   async leftOut(index: Index): Promise<LeftOut | undefined> {
     const scope = new PartitionScope(this.copy);
     const record = scope.checkpoints().keepers.find(({ id }) => id === idOf(index));
-    return record && (await readLeftOut(scope, record.number));
+    return record && (await readLeftOut(scope, record));
   }
 
   /** How far each of these views is. It starts no build. Undefined if the copy does not serve. */

@@ -227,6 +227,28 @@ describe('indexes and projections after a restore', () => {
     expect(await target.client.for('by-weight').get(5)).toBe(retained.length);
   });
 
+  it('keep the mark of a customer that an index has left out', async () => {
+    const strict = defineIndex({
+      name: 'strict',
+      version: 1,
+      of: scale,
+      eventKeys: ({ data }) => {
+        if (data.parcel === 'd0') throw new Error('no such parcel');
+        return [];
+      },
+    });
+    const options = { aggregates: [...aggregates, strict] };
+    const source = await TestCluster.start({ partitions: 1, ...options });
+    await source.client.find('strict', {}).toArray();
+    await fillDock(source.client);
+    const directory = await source.backUp();
+    expect(await source.run(['backup', 'verify', directory])).toMatchObject({ exitCode: 0 });
+    const target = await TestCluster.start({ partitions: 2, ...options });
+    await target.restore(directory);
+    expect(await target.client.find('strict', {}).toArray()).toEqual([]);
+    expect((await target.run(['status'])).stdout).toMatch(/'strict' version 1 left out .*'dock'/);
+  });
+
   it('lose the keys and totals of a customer who was removed after the backup', async () => {
     const source = await aSource(2);
     const directory = await source.backUp();
