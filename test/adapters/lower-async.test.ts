@@ -18,7 +18,21 @@ it.each([
   [3, 'const f = (a) => Promise.resolve(a).then(async (b) => await b).catch(...[]).finally(() => 1);'],
   [0, 'async function f() { await 0; return arguments[0]; }'],
   [0, 'async function f(a) { var a; await 0; return a; }'],
-  [0, 'async function f(a) { for await (const b of [a]) return await b; }'],
+  [0, 'async function f(a) { l: for await (const b of [a, 1]) if (b === a) continue l; else return b; }'],
+  [
+    5,
+    'async function f(a) { for await (const b of await [Promise.resolve(1), 2, 3]) { if (b === 2) continue; a += b; } return a; }',
+  ],
+  [5, 'async function f(a) { for await (const b of [[1, 2]]) for await (const c of b) a += c; return a; }'],
+  ...['break', 'return seen', 'throw 1'].map((exit): [number, string] => [
+    2,
+    `async function f() {
+      const seen = [];
+      async function* g() { try { yield 1; yield 2; } finally { await 0; seen.push('closed'); } }
+      try { for await (const b of g()) { seen.push(b); ${exit}; } } catch (e) { seen.push(e); }
+      return [...seen];
+    }`,
+  ]),
   [0, 'const o = { async m() { await 0; return super.toString(); } }; const f = () => o.m();'],
   [0, 'async function* g() { yield await 3; } const f = () => g().next();'],
 ])('keeps the result, lines and fingerprint, with %i later steps: %s', async (stepCount, source) => {

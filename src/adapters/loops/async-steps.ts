@@ -25,7 +25,30 @@ export function withStepRunner<Result>(runner: StepRunner, work: () => Result): 
 /** A stopped function never settles. A rejection could be caught and retried, or end the process if it is not. */
 const never = () => new Promise<never>(() => undefined);
 
+/** The state of a `for await`. Each round awaits the source, and runs the body in a plain loop over at most one item. */
+class AwaitedLoop {
+  isOpen = true;
+  /** Set by `break`, `return` or an error in the body. */
+  isLeft = false;
+  source: AsyncGenerator<unknown> | undefined;
+
+  async *open(items: AsyncIterable<unknown>): AsyncGenerator<unknown> {
+    yield* items;
+  }
+
+  *round({ done, value }: IteratorResult<unknown>): Generator<unknown> {
+    this.isOpen = false;
+    if (done) return;
+    this.isLeft = true;
+    yield value;
+    this.isLeft = false;
+    this.isOpen = true;
+  }
+}
+
 export const asyncSteps = {
+  loop: () => new AwaitedLoop(),
+
   /** Runs the body of an `async` function, which yields where it awaited. */
   async drive(body: Generator<unknown, unknown, unknown>): Promise<unknown> {
     const runner = current;

@@ -8,6 +8,7 @@ import { asyncSteps } from './async-steps.js';
 
 const STEPS_KEY = 'ringfold.asyncSteps';
 const STEPS = `globalThis[Symbol.for('${STEPS_KEY}')]`;
+const LOOP = '$ringfoldLoop';
 const CHAINING_METHODS = ['then', 'catch', 'finally'];
 
 /** The parts of Babel's nodes and paths that are used here. Jiti bundles Babel without its types. */
@@ -21,6 +22,7 @@ interface Node {
   readonly generator?: boolean;
   readonly await?: boolean;
   readonly body: Node;
+  readonly right: Node;
   readonly callee: { readonly property?: Node };
   readonly arguments: readonly Node[];
 }
@@ -48,7 +50,7 @@ export function lowerAsync(code: string, parser: Jiti): string {
   const plugin = {
     visitor: {},
     pre({ path }: { path: Path }) {
-      edits = editsOf(path);
+      edits = editsOf(path, code);
     },
   };
   parser.transform({ source: code, babel: { code: false, plugins: [plugin] } });
@@ -62,7 +64,7 @@ export function lowerAsync(code: string, parser: Jiti): string {
 }
 
 /** At one position, outer texts open first and close last. */
-function editsOf(program: Path): Edit[] {
+function editsOf(program: Path, code: string): Edit[] {
   const edits: Edit[] = [];
   const lowered = new Set<Node | undefined>();
   const closings = new Map<Node, Edit[]>();
@@ -81,6 +83,14 @@ function editsOf(program: Path): Edit[] {
         if (body.type === 'BlockStatement')
           wrap({ at: body.start + 1, text: `return ${drive}` }, { at: body.end - 1, text: `}${start})` });
         else wrap({ at: body.start, text: `${drive}return(` }, { at: body.end, text: `)}${start})` });
+      } else if (node.await && lowered.has(functionAround(path))) {
+        const source = `${LOOP}.round(yield(${LOOP}.source??=${LOOP}.open((`;
+        const rounds = `(const ${LOOP}=${STEPS}.loop();${LOOP}.isOpen;)try{for`;
+        wrap({ at: node.right.start, text: source }, { at: node.right.end, text: '))).next())' });
+        wrap(
+          { at: code.indexOf('await', node.start), text: rounds, replaced: 'await' },
+          { at: node.end, text: `}finally{if(${LOOP}.isLeft)yield ${LOOP}.source.return()}` },
+        );
       } else if (node.type === 'AwaitExpression' && lowered.has(functionAround(path))) {
         wrap({ at: node.start, text: '(yield(', replaced: 'await' }, { at: node.end, text: '))' });
       } else if (
@@ -111,8 +121,9 @@ function startOfGenerator(asyncFunction: Path): string | undefined {
       usesThis ||= type === 'ThisExpression';
       if (type === 'Super' || type === 'MetaProperty' || name === 'arguments') isPossible = false;
       if (functionAround(path) !== asyncFunction.node) return;
-      awaits ||= type === 'AwaitExpression';
-      if (path.node.await || kind === 'await using') isPossible = false;
+      awaits ||= type === 'AwaitExpression' || path.node.await === true;
+      const isLabelledLoop = path.node.await && path.parentPath?.node.type === 'LabeledStatement';
+      if (isLabelledLoop || kind === 'await using') isPossible = false;
     },
   });
   if (!isPossible || !awaits) return undefined;
