@@ -10,6 +10,7 @@ export function encodeCheckpointsChunk(chunk: CheckpointsChunk): Uint8Array {
   if (chunk.kind === 'list') {
     const keepers = chunk.keepers.map((checkpoint) => ({
       ...checkpoint,
+      ...checkpoint.build,
       cursor: encodeCursor(checkpoint.cursor),
     }));
     return Message.encode({ keepers }).finish();
@@ -40,6 +41,9 @@ export function decodeCheckpointsChunk(bytes: Uint8Array): CheckpointsChunk {
         fingerprint: checkpoint.fingerprint ?? '',
         cursor: decodeCursor(checkpoint.cursor ?? NO_BYTES),
         hasRows: checkpoint.hasRows ?? false,
+        ...(checkpoint.number && {
+          build: { number: checkpoint.number, ...(checkpoint.isRestored && { isRestored: true }) },
+        }),
       })),
     };
   }

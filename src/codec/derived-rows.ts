@@ -27,6 +27,7 @@ export function decodeCheckpoints(value: Uint8Array): Checkpoints {
       aggregateType: checkpoint.aggregateType ?? '',
       isByCustomer: checkpoint.isByCustomer ?? false,
       fingerprint: checkpoint.fingerprint ?? '',
+      ...(checkpoint.isRestored && { isRestored: true }),
     })),
   };
 }

@@ -199,6 +199,7 @@ function restoreToMessage(entry: RestoreEntry) {
     commit: commit && encodeCommit(commit.commit),
     afterAppendId: commit?.afterAppendId.length ? commit.afterAppendId : undefined,
     earlierAppendIds: commit?.earlierAppendIds as Uint8Array[] | undefined,
+    keepsTime: commit?.keepsTime || undefined,
     removals: removals as RestoredRemoval[],
     removedAppends: removedAppends as RemovedAppend[],
     knownAppends: entry.knownAppends as KnownAppend[] | undefined,
@@ -222,6 +223,7 @@ function restoreFromMessage(message: ringfold.internal.IRestoreCommand): Restore
             commit: decodeCommit(commit),
             afterAppendId: message.afterAppendId ?? NO_BYTES,
             ...(message.earlierAppendIds?.length && { earlierAppendIds: message.earlierAppendIds }),
+            ...(message.keepsTime && { keepsTime: true }),
           },
     removals: (message.removals ?? []).map((removal) => ({
       aggregateType: removal.aggregateType ?? '',

@@ -25,6 +25,7 @@ export function setToMessage(entry: SetChanges): ringfold.internal.ISetCommand {
       aggregateType: checkpoint.aggregateType || undefined,
       isByCustomer: checkpoint.isByCustomer || undefined,
       fingerprint: checkpoint.fingerprint,
+      isRestored: checkpoint.isRestored || undefined,
     })),
   };
 }
@@ -51,6 +52,7 @@ export function setFromMessage(message: ringfold.internal.ISetCommand): SetChang
       aggregateType: checkpoint.aggregateType ?? '',
       isByCustomer: checkpoint.isByCustomer ?? false,
       fingerprint: checkpoint.fingerprint ?? '',
+      ...(checkpoint.isRestored && { isRestored: true }),
     })),
   };
 }

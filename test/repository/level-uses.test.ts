@@ -21,7 +21,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   addedAccounts: 1,
   encryptedLinks: 1,
   leftOutKeys: 1,
-  returningEvents: 1,
+  returningEvents: 3,
   twoDisks: 2,
 };
 

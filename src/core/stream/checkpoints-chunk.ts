@@ -13,6 +13,8 @@ export interface BackedUpCheckpoint extends CheckpointDefinition {
   readonly cursor: Cursor;
   /** False: the view is rebuilt from the events, and its cursor is at the beginning. */
   readonly hasRows: boolean;
+  /** For shared totals: the build, as the backup's tombstones name it. */
+  readonly build?: Pick<CheckpointRecord, 'number' | 'isRestored'>;
 }
 
 export interface CheckpointList {

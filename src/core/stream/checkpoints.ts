@@ -22,6 +22,8 @@ export interface CheckpointRecord {
   readonly isByCustomer: boolean;
   /** The fingerprint of the definition that it began with. That of a partial view ends with a mark. */
   readonly fingerprint: string;
+  /** It began with the shared totals of a backup. From feature level 12 on. */
+  readonly isRestored?: boolean;
 }
 
 type Fingerprinted = Pick<CheckpointRecord, 'fingerprint'>;

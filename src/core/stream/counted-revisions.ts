@@ -5,7 +5,7 @@
 import type { CheckpointRecord } from './checkpoints.js';
 
 /** One build of a projection. A projection that is dropped and built again has the same id, but another number. */
-export type ProjectionBuild = Pick<CheckpointRecord, 'id' | 'number'>;
+export type ProjectionBuild = Pick<CheckpointRecord, 'id' | 'number' | 'isRestored'>;
 
 /** Takes the place of a build's number after the restore of a whole backup, which numbers the checkpoints anew. */
 export const RESTORED_BUILD = 0;
@@ -37,8 +37,9 @@ export function withCounted(
   removed: Omit<CountedStream, 'ranges'>,
   projections: readonly (ProjectionBuild & { readonly end: number })[],
 ): CountedStream {
-  const ranges = projections.flatMap(({ id, number, end }) => {
-    const own = rangesOf(before, { id, number }).map((range) => ({ ...range, number }));
+  const ranges = projections.flatMap((projection) => {
+    const { id, number, end } = projection;
+    const own = rangesOf(before, projection).map((range) => ({ ...range, number }));
     if (end <= removed.start) return own;
     const start = own.at(-1)?.end === removed.start ? own.pop()!.start : removed.start;
     return [...own, { id, number, start, end }];
@@ -56,8 +57,9 @@ export function countedEventsOf(
   firstRevisions: readonly number[],
   eventCountMax: number,
 ): CountedEvents[] {
-  return projections.flatMap(({ id, number }) => {
-    const counts = rangesOf(stream, { id, number }).flatMap((range) =>
+  return projections.flatMap((projection) => {
+    const { id, number } = projection;
+    const counts = rangesOf(stream, projection).flatMap((range) =>
       firstRevisions.filter((first) => isWithin(range, first)).map((first) => range.end - first),
     );
     return counts.length === 0
@@ -79,8 +81,9 @@ export function isWithin(range: RevisionRange | undefined, revision: number): bo
   return range !== undefined && range.start <= revision && revision < range.end;
 }
 
-function rangesOf(stream: CountedStream | undefined, { id, number }: ProjectionBuild) {
+export function rangesOf(stream: CountedStream | undefined, { id, number, isRestored }: ProjectionBuild) {
   return (stream?.ranges ?? []).filter(
-    (range) => range.id === id && (range.number === number || range.number === RESTORED_BUILD),
+    (range) =>
+      range.id === id && (range.number === number || (isRestored && range.number === RESTORED_BUILD)),
   );
 }

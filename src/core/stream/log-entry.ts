@@ -173,6 +173,8 @@ export interface RestoredCommit {
   afterAppendId: Uint8Array;
   /** For a commit with an origin: its append ids before each of its removals. From feature level 12 on. */
   earlierAppendIds?: readonly Uint8Array[];
+  /** The commit may be older than the stream's removed events. From feature level 12 on. */
+  keepsTime?: boolean;
 }
 
 export interface RestoredRemoval {
@@ -242,6 +244,8 @@ export interface CheckpointChange {
   aggregateType: string;
   isByCustomer: boolean;
   fingerprint: string;
+  /** As in `CheckpointRecord`. */
+  isRestored?: boolean;
 }
 
 export interface CustomerKeysChange {

@@ -4,7 +4,11 @@ import { joinFilters } from '../../core/consumer-filter.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { definedFingerprint, isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';
-import type { BackedUpCheckpoint, CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
+import {
+  type BackedUpCheckpoint,
+  type CheckpointDefinition,
+  hasSharedTotals,
+} from '../../core/stream/checkpoints-chunk.js';
 import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
 import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.js';
 import { groupBy } from '../../lib/collections/group-by.js';
@@ -88,6 +92,17 @@ export class CheckpointsPlan {
     const { parts, earlierParts = parts } = this.options;
     if (!isView(checkpoint)) return parts.includes(part);
     return earlierParts.includes(part) && this.views.some((view) => fits(checkpoint, view));
+  }
+
+  /** The projections whose shared totals are restored, as the part with this hash lists them. */
+  projectionsAt(hash: number): BackedUpCheckpoint[] {
+    const { parts, earlierParts = parts } = this.options;
+    const range = { start: hash, end: hash + 1 };
+    const sources = earlierParts.filter((part) => intersectionOf(part, range));
+    return this.views.filter(hasSharedTotals).flatMap((view) => {
+      const listed = sources[0]?.keepers.find((one) => fits(one, view));
+      return listed === undefined ? [] : { ...listed, cursor: this.viewOf(view, sources, range).cursor };
+    });
   }
 
   /** The views and consumers of a target partition. */

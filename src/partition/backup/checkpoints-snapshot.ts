@@ -153,7 +153,8 @@ function portable(
   });
   const cursor = withoutCustomers(inherited, new Set(gone));
   const fingerprint = consumerOf(record) === undefined ? record.fingerprint : portableSettings(record, own);
-  return { id, aggregateType, isByCustomer, fingerprint, cursor };
+  const build = { number: record.number, ...(record.isRestored && { isRestored: true }) };
+  return { id, aggregateType, isByCustomer, fingerprint, cursor, ...(hasSharedTotals(record) && { build }) };
 }
 
 /**

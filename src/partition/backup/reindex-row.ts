@@ -60,7 +60,14 @@ export function reindexRow(
 /** Returns what a restore leaves unchanged of a row. */
 export function contentOfRow({ kind, value }: BackupRow): Uint8Array {
   if (kind === 'commit') return outlineOfCommit(value).content;
-  return kind === 'tombstone' ? reindexTombstone(value, 1, () => undefined) : REINDEXERS[kind](value, 1, 0);
+  if (kind !== 'tombstone') return REINDEXERS[kind](value, 1, 0);
+  return reindexTombstone(withoutCounts(value), 1, () => undefined);
+}
+
+/** Returns a tombstone without its record of what projections have counted. */
+export function withoutCounts(value: Uint8Array): Uint8Array {
+  const { counted, ...rest } = decodeTombstone(value);
+  return counted === undefined ? value : encodeTombstone(rest);
 }
 
 function reindexTombstone(

@@ -127,10 +127,9 @@ function countsAfter(
     const revisions = { aggregateType, start: (previous?.lastRevision ?? -1) + 1, end: lastRevision + 1 };
     const projections = keepers
       .filter((record) => hasSharedTotals(record) && record.aggregateType === aggregateType)
-      .map(({ id, number }) => ({
-        id,
-        number,
-        end: counted.find((one) => one.checkpoint === number)?.endRevision ?? 0,
+      .map((record) => ({
+        ...record,
+        end: counted.find((one) => one.checkpoint === record.number)?.endRevision ?? 0,
       }));
     streams.set(aggregateType, withCounted(streams.get(aggregateType), revisions, projections));
   }

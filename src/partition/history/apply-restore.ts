@@ -230,8 +230,8 @@ function decideCommit(
   const isInPlace =
     commit.firstRevision === next ||
     (headOf(customer, aggregateType) === undefined && commit.firstRevision > next);
-  // A returning commit keeps its time, unless that would put it before an event that can still be read.
-  const previous = commit.commit.origin === undefined ? last : headOf(customer, aggregateType);
+  // A commit keeps its time, unless that would put it before an event that can still be read.
+  const previous = commit.keepsTime || commit.commit.origin ? headOf(customer, aggregateType) : last;
   const recordedAtMs = Math.max(commit.commit.recordedAtMs, previous?.lastRecordedAtMs ?? 0);
   const firstRevision = isInPlace ? commit.firstRevision : next;
   return {

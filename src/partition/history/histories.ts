@@ -16,6 +16,7 @@ import type {
   RestoreResult,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import type { Digest } from '../../ports/digest.js';
@@ -34,6 +35,7 @@ import { snapshotHistories } from './snapshot-history.js';
 interface HistoriesEnvironment {
   model: Model;
   digest: Digest;
+  featureLevel: () => number;
 }
 
 /** Exports and restores the stored data of a partition's customers, unchanged. */
@@ -84,7 +86,8 @@ export class Histories {
     copy.checkServing();
     if (!copy.keys.has(history.customerHash)) throw movedOn();
     checkGuard(history, history.customerHash, copy);
-    const options = { copy, digest, context, stampedAtMs: copy.clock.nowMs() };
+    const keepsTimes = this.environment.featureLevel() >= FEATURE_LEVELS.returningEvents;
+    const options = { copy, digest, context, stampedAtMs: copy.clock.nowMs(), keepsTimes };
     if (history.events.some(({ stateBefore }) => stateBefore !== undefined))
       await restoreStatesBefore(history, options);
     const scope = new PartitionScope(copy);

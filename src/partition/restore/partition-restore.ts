@@ -9,6 +9,7 @@
 import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-restore.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import type { RestorationStep } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
@@ -24,12 +25,14 @@ export class PartitionRestore {
   private readonly copy: PartitionCopy;
   private readonly model: Model;
   private readonly checkpoints: RestoredCheckpoints;
+  readonly #keepsCounts: () => boolean;
 
   /** Takes the copy instead of a scope, because the steps of a restore end every scope. */
-  constructor(copy: PartitionCopy, model: Model) {
+  constructor(copy: PartitionCopy, model: Model, featureLevel: () => number) {
     this.copy = copy;
     this.model = model;
-    this.checkpoints = new RestoredCheckpoints(copy, model);
+    this.#keepsCounts = () => featureLevel() >= FEATURE_LEVELS.returningEvents;
+    this.checkpoints = new RestoredCheckpoints(copy, model, this.#keepsCounts);
   }
 
   /** @throws INVALID_ARGUMENT, NOT_OWNER, UNAVAILABLE, STORAGE_DAMAGED, and the errors of `PartitionLog.propose` */
@@ -70,7 +73,13 @@ export class PartitionRestore {
         return await propose({ kind: 'begin', indexBase: step.indexBase, versionsUntil: step.versionsUntil });
       case 'rows': {
         this.checkFilling(restoreId);
-        const options = { keys, model, restoredAtIndex, sourceIndexBase: step.sourceIndexBase };
+        const options = {
+          keys,
+          model,
+          restoredAtIndex,
+          sourceIndexBase: step.sourceIndexBase,
+          dropsCounts: !this.#keepsCounts(),
+        };
         return await propose({ kind: 'rows', rows: restoredRows(step.rows, options) });
       }
       case 'keepers':

@@ -40,8 +40,11 @@ export class RestoredCheckpoints {
   private readonly model: Model;
   /** Runs one step at a time, because each reads what the earlier ones have written. */
   private readonly lock = new Semaphore(1);
+  readonly #keepsCounts: () => boolean;
 
-  constructor(copy: PartitionCopy, model: Model) {
+  /** @param keepsCounts whether restored tombstones say what the projections have counted */
+  constructor(copy: PartitionCopy, model: Model, keepsCounts: () => boolean) {
+    this.#keepsCounts = keepsCounts;
     this.copy = copy;
     this.model = model;
   }
@@ -76,7 +79,9 @@ export class RestoredCheckpoints {
     const added = wanted.filter((one) => !known.some((record) => isSame(one, record)));
     for (const group of groupBy(added, ({ cursor }) => latin1Text(cursor)).values())
       await propose({
-        keepers: group.map((one) => changeOf(one, {})),
+        keepers: group.map((one) =>
+          changeOf(one, hasSharedTotals(one) && this.#keepsCounts() ? { isRestored: true } : {}),
+        ),
         cursor: group[0]!.cursor,
         dropped: [],
       });

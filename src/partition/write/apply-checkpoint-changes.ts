@@ -143,8 +143,15 @@ function advance({ keepers, nextNumber }: Checkpoints, entry: SetEntry, index: n
 }
 
 function recordOf(change: CheckpointChange): Omit<CheckpointRecord, 'number' | 'cursor'> {
-  const { id, counter, aggregateType, isByCustomer, fingerprint } = change;
-  return { id, counter: counter + 1, aggregateType, isByCustomer, fingerprint };
+  const { id, counter, aggregateType, isByCustomer, fingerprint, isRestored } = change;
+  return {
+    id,
+    counter: counter + 1,
+    aggregateType,
+    isByCustomer,
+    fingerprint,
+    ...(isRestored && { isRestored }),
+  };
 }
 
 /**

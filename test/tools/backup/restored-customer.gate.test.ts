@@ -6,6 +6,7 @@ import { segmentEvents } from '../../../src/core/model/segment-events.js';
 import { collect } from '../../support/collect.js';
 import { TestCluster } from '../../support/restoring.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { unpackedFiles } from '../../support/unpacked-backups.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 const plan = defineAggregate({
@@ -111,6 +112,81 @@ it.each(['before', 'after'])(
     expect([...(await totalsOf(target)), await totalOf(target, 'later')]).toEqual([111, 111, 111, 111]);
   },
 );
+
+it.each([
+  ['before its events', 0],
+  ['among its events', 1],
+  ['after its removal', 2],
+])('totals from a backup %s have each event of a restored customer once', async (_, moment) => {
+  const [source, target] = await Promise.all([start(1), start(2)]);
+  let earlier = '';
+  const backUpAt = async (now: number) => {
+    await totalsOf(source);
+    if (now === moment) earlier = await source.backUp();
+  };
+  await invoice(source, 'bob', 1000);
+  await backUpAt(0);
+  await invoice(source, 'ada', 1);
+  await backUpAt(1);
+  await invoice(source, 'ada', 10);
+  const complete = await source.backUp();
+  await source.client.remove('ada');
+  await backUpAt(2);
+  await source.restore(complete, '--customer', 'ada');
+  const until = new Date().toISOString();
+  await invoice(source, 'bob', 0, 5000);
+  await target.restore(await source.backUp({ since: earlier }), '--until', until);
+  expect(await totalsOf(target)).toEqual([1011, 1011, 1011]);
+});
+
+it.each(['before', 'after'])(
+  'a projection that is built again %s a whole restore counts a restored customer',
+  async (when) => {
+    const startAt = (dataDir: string, version: number) =>
+      TestCluster.start({
+        dataDir,
+        ephemeral: false,
+        partitions: 1,
+        aggregates: [customer, plan, defineProjection({ ...shared, name: 'revenue', version })],
+      });
+    const rebuilt = async (cluster: TestCluster, dataDir: string) => {
+      await cluster.destroy();
+      const raised = await startAt(dataDir, 2);
+      const isDropped = async () => {
+        const files = await unpackedFiles(await raised.backUp());
+        // Only the tombstone still names it.
+        return [...files.values()].join().match(/projection\/revenue\/1/g)?.length === 1;
+      };
+      await waitUntil(isDropped, 'the end of the first build');
+      await raised.destroy();
+      const again = await startAt(dataDir, 1);
+      expect(await totalOf(again, 'revenue')).toBe(1000);
+      return again;
+    };
+    const [sourceDir, targetDir] = await Promise.all([temporaryDirectory(), temporaryDirectory()]);
+    let [source, target] = await Promise.all([startAt(sourceDir, 1), startAt(targetDir, 1)]);
+    await invoice(source, 'bob', 1000);
+    await invoice(source, 'ada', 1, 10);
+    const complete = await source.backUp();
+    await source.client.remove('ada');
+    if (when === 'before') source = await rebuilt(source, sourceDir);
+    await target.restore(await source.backUp());
+    if (when === 'after') target = await rebuilt(target, targetDir);
+    await target.restore(complete, '--customer', 'ada');
+    expect(await totalOf(target, 'revenue')).toBe(1011);
+  },
+);
+
+it('a restored customer keeps its times through an export and an import', async () => {
+  const [source, target] = await Promise.all([start(1), start(1)]);
+  await invoice(source, 'ada', 1, 10, 100);
+  await removeAndRestore(source, await source.backUp());
+  const file = join(await temporaryDirectory(), 'export.jsonl');
+  expect(await source.run(['export', '--output', file])).toMatchObject({ exitCode: 0 });
+  expect(await target.run(['import', file])).toMatchObject({ exitCode: 0 });
+  const eventsOf = ({ client }: TestCluster) => collect(client.for(plan).read('ada'));
+  expect(await eventsOf(target)).toEqual(await eventsOf(source));
+});
 
 it('a consumer gets each event with its first id, and writes once for it', async () => {
   const cluster = await start(1);

@@ -1,6 +1,6 @@
 import { outlineOfCommit } from '../../../codec/commit-outline.js';
 import type { BackedUpCheckpoint } from '../../../core/stream/checkpoints-chunk.js';
-import { RESTORED_BUILD, withCounted } from '../../../core/stream/counted-revisions.js';
+import { type ProjectionBuild, RESTORED_BUILD, withCounted } from '../../../core/stream/counted-revisions.js';
 import { headOf, type StreamHead } from '../../../core/stream/records.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
 import { PassedBeforeRestore } from '../../../partition/backup/cursor-coverage.js';
@@ -19,7 +19,7 @@ interface LeftOutStream {
   readonly head: StreamHead;
   /** The first revision after the stream's previous removal. */
   readonly start: number;
-  readonly projections: { id: string; number: number; end: number; passed: PassedBeforeRestore }[];
+  readonly projections: (ProjectionBuild & { end: number; passed: PassedBeforeRestore })[];
 }
 
 /** Keys are only compared, so any slot will do. */
@@ -42,9 +42,10 @@ export class LeftOutCounts {
         const projections = restored
           .at(hash)
           .filter(isOwn)
-          .map(({ id, cursor: { inherited } }) => ({
+          .map(({ id, build, cursor: { inherited } }) => ({
             id,
             number: RESTORED_BUILD,
+            ...build,
             // Retention has waited for the projections before it truncated the stream.
             end: inherited === undefined ? 0 : head.firstRevision,
             passed: new PassedBeforeRestore(KEYS, inherited ?? []),
@@ -81,9 +82,7 @@ export class LeftOutCounts {
       const { counted = [], streams } = customer.tombstone!;
       // The removal may have taken later events too. No restored projection has them.
       const end = streams.find(isOwn)!.lastRevision + 1;
-      const before = counted.find(isOwn);
-      const ranges = before?.ranges.map((range) => ({ ...range, number: RESTORED_BUILD })) ?? [];
-      const own = withCounted(before && { ...before, ranges }, { aggregateType, start, end }, projections);
+      const own = withCounted(counted.find(isOwn), { aggregateType, start, end }, projections);
       const tombstone = { ...customer.tombstone!, counted: [...counted.filter((one) => !isOwn(one)), own] };
       result.set(digest, { ...customer, tombstone });
     }

@@ -33,6 +33,7 @@ import {
 } from './merged-histories.js';
 import { type Generation, PointInTimeRows } from './point-in-time-rows.js';
 import { redacting } from './redacted-rows.js';
+import { TurnedBackCounts } from './turned-back-counts.js';
 
 /** A page ends at about this many rows, or this size. */
 const PAGE_ROWS = 1024;
@@ -124,6 +125,13 @@ async function* rowsOfHash(
   const { rows, live } = encodeHeads(hash, heads);
   const leftOut = projections && new LeftOutCounts(hash, last, heads, projections);
   const counts = leftOut?.isEmpty ? undefined : leftOut;
+  // Only a customer with a tombstone can have returned.
+  const turnedBack =
+    untilMs !== undefined &&
+    projections !== undefined &&
+    [...last.values()].some(({ tombstone }) => tombstone)
+      ? new TurnedBackCounts(hash, generations[valuesBackupAt(chain, untilMs)]!, projections)
+      : undefined;
   const areHeadsLast = until !== undefined || counts !== undefined;
   if (!areHeadsLast) yield rows;
 
@@ -134,7 +142,7 @@ async function* rowsOfHash(
     while (cursor.hash === hash && isCommit(cursor.next)) {
       const commits = await cursor.takePage(hash, isCommit);
       if (counts !== undefined) for (const row of commits) counts.read(row);
-      yield redacted(commits.filter(isKept));
+      yield redacted((turnedBack ? commits.map((row) => turnedBack.mend(row)) : commits).filter(isKept));
     }
 
   const removedAppends = removedAppendRows(hash, removed);

@@ -16,6 +16,7 @@ import { checkDigests } from '../verify/verify-backup.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import type { Permissions } from './known-permissions.js';
 import type { CheckpointsRestore } from './restore-checkpoints.js';
+import { withRestoredCounts } from './restored-counts.js';
 import { RowSender } from './row-sender.js';
 
 export interface LoadOptions {
@@ -71,7 +72,7 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
         digest?.add(row);
         count(row, totals);
       }
-      yield rows;
+      yield rows.map((row) => withRestoredCounts(row, projections));
     }
   };
   const addedTypes = new Set<string>();

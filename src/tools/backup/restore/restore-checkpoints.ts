@@ -107,7 +107,7 @@ export class CheckpointsRestore {
 
   /** The projections with shared totals, with their positions among the customers of a hash. */
   projectionsAt(hash: number): BackedUpCheckpoint[] {
-    return this.plan.checkpointsOf({ start: hash, end: hash + 1 }).filter(hasSharedTotals);
+    return this.plan.projectionsAt(hash);
   }
 
   /**
