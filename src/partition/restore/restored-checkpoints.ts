@@ -57,6 +57,7 @@ export class RestoredCheckpoints {
       if (chunk.kind === 'list') return await this.list(chunk, propose);
       const record = this.recordOf(chunk.keeperId);
       checkDerivedRows(chunk, record);
+      if (this.#isRebuilt(record)) return;
       if (hasSharedTotals(record)) await this.sharedTotals(chunk, propose);
       else await this.customersRows(chunk, record, propose);
     });
@@ -70,7 +71,11 @@ export class RestoredCheckpoints {
     const { keys, restoration } = this.copy;
     const wanted = keepers.map((checkpoint) => ({
       ...checkpoint,
-      cursor: encodeCursor(skippingRestored(checkpoint.cursor, keys.range, restoration.restoredAtIndex)),
+      cursor: encodeCursor(
+        this.#isRebuilt(checkpoint)
+          ? { fromIndex: 0, sentEvents: 0 }
+          : skippingRestored(checkpoint.cursor, keys.range, restoration.restoredAtIndex),
+      ),
     }));
     const known = this.copy.checkpoints.latest().keepers;
     const dropped = known.filter((record) => !wanted.some((one) => isSame(one, record))).map(({ id }) => id);
@@ -85,6 +90,12 @@ export class RestoredCheckpoints {
         cursor: group[0]!.cursor,
         dropped: [],
       });
+  }
+
+  /** An index on whole states needs no rows from the backup. They would lack a customer who was redacted since. */
+  #isRebuilt({ id }: CheckpointDefinition): boolean {
+    const index = this.model.indexes.find((one) => idOf(one) === id);
+    return index !== undefined && index.keysOfEvent === undefined && index.eventTypes.size === 0;
   }
 
   private async customersRows(

@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Client } from '../../../src/client/types.js';
@@ -116,6 +117,25 @@ describe('indexes and projections after a restore', () => {
       await weigh(target.client, 'dock', 'later');
       expect(await answers(target.client)).toEqual(after);
     }
+  });
+
+  it('find a customer by its state, although it was redacted after the backup', async () => {
+    const byGrams = defineIndex({ name: 'grams', version: 1, of: scale, keys: ({ grams }) => [grams] });
+    const options = { partitions: 1, aggregates: [...aggregates, byGrams] };
+    const source = await TestCluster.start(options);
+    await fillDock(source.client);
+    const repository = join(await temporaryDirectory(), 'backups');
+    expect(await source.run(['backup', join(repository, 'first')])).toMatchObject({ exitCode: 0 });
+    const redact = ['redact', 'dock', '31', 'parcel', '--aggregate', 'scale'];
+    expect(await source.run(redact)).toMatchObject({ exitCode: 0 });
+    const removals = join(repository, 'removals.jsonl');
+    writeFileSync(removals, (await source.run(['removals'])).stdout);
+    const target = await TestCluster.start(options);
+    await target.restore(join(repository, 'first'), '--removals', removals);
+    expect((await collect(target.client.read('dock', ofScale))).at(-1)!.data).not.toMatchObject({
+      parcel: 'd31',
+    });
+    expect(await target.client.find('grams', 160).toArray()).toMatchObject([{ customerId: 'dock' }]);
   });
 
   it('count once what was not counted at the moment of the backup', async () => {
