@@ -173,6 +173,19 @@ describe('a projection that throws', () => {
   });
 });
 
+it('a projection counts the appends before the one that stops it, so a removal keeps them in the total', async () => {
+  // This node runs no jobs, so one step reads all appends.
+  const model = builtInModel.withAggregates([usage], [gross]);
+  node = await openNode({ database, model, settings: { partitions: 1 } });
+  await total('gross');
+  await charge('ada', 500);
+  await charge('bob', 20);
+  await charge('bob', 1, 'none');
+  await expect(total('gross')).rejects.toMatchObject({ details: { customerId: 'bob', revision: 1 } });
+  for (const customerId of ['ada', 'bob']) await node.store.remove(aRemove(customerId), anyCall);
+  expect(await total('gross')).toBe(520);
+});
+
 it('a projection stops at an event whose upcaster fails, instead of counting the old shape', async () => {
   await start([]);
   await charge('ada', 100, 'none');

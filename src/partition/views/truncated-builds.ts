@@ -146,7 +146,7 @@ function notBuilt({ kind, name, version, aggregateType }: Derived, customerId: s
   return new RingfoldError(
     'FOLD_FAILED',
     `${kind} '${name}' version ${version} cannot be built: ${reason}, so it would miss events. ` +
-      `Go back to an earlier version, or set ${field} to count only the remaining events`,
+      `Use a version that is already built, or set ${field} to count only the remaining events`,
     { details: { [kind]: name, version, customerId, reason, hasStopped: true } },
   );
 }

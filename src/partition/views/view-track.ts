@@ -165,7 +165,7 @@ export class Track {
     // A build preloads nothing. Most of the rows that it asks for are absent, or next to those that it has just read.
     const loading = this.needsScan ? undefined : scope.preload(expect);
     if (loading !== undefined) await loading;
-    const changes = await withRows(scope, () => this.derive(events, newStep(), derivedAtIndex), expect);
+    const changes = await withRows(scope, () => this.derive(events, newStep, derivedAtIndex), expect);
     if (changes === undefined || this.#isClosed) return;
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
     const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
@@ -249,12 +249,13 @@ export class Track {
    * to the next step.
    */
   private async derive(
-    events: readonly FedEvent[],
-    step: DeriveStep,
+    events: FedEvent[],
+    newStep: () => DeriveStep,
     readAtIndex: number,
   ): Promise<CheckpointChange[] | undefined> {
     const { scope } = this.context;
     const { slowViews } = this.context.environment;
+    const step = newStep();
     const commits = commitsOfStreams(events);
     for (let at = 0; at < events.length; at++) {
       const { event, after } = events[at]!;
@@ -277,6 +278,13 @@ export class Track {
         throw error;
       }
       if (step.stop !== undefined) {
+        // Count the earlier appends first. Otherwise their customers could be removed without being counted.
+        const last = events.slice(0, at).findLastIndex((earlier) => !isAmidAppend(earlier.after));
+        if (last !== -1) {
+          this.restartAt(events[last]!.after);
+          events.length = last + 1;
+          return await this.derive(events, newStep, readAtIndex);
+        }
         this.stop = { ...step.stop, readAtIndex };
         return this.#giveUp();
       }
