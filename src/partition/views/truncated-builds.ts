@@ -119,7 +119,7 @@ export class TruncatedBuilds {
   }
 }
 
-/** Marks the author's views that `lacksEvents` selects as partial, also those that this node's model does not have. */
+/** Marks the author's views that `lacksEvents` selects as partial, even if this node's model lacks them. */
 export async function markPartial(
   scope: PartitionScope,
   lacksEvents: (record: CheckpointRecord) => boolean,
