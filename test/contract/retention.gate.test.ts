@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
-import { createModel, defineProjection, z } from '../../src/core/model/index.js';
+import { createModel, customer, defineIndex, defineProjection, z } from '../../src/core/model/index.js';
 import { utf8Text } from '../../src/lib/binary/bytes.js';
 import * as jobs from '../support/job-rounds.js';
 import { filesHolding } from '../support/leveldb-files.js';
@@ -9,7 +9,7 @@ import { damageAll } from '../support/rows.js';
 import { anAppend, anEvent, appendIdOf, aRemove, aSubscription, stateOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { flushTo, storeInDirectory } from '../support/test-storage.js';
-import { onEmbeddedEngine } from './engine.js';
+import { onEmbeddedEngine, openNode } from './engine.js';
 import { diskOf } from './engines/raft.js';
 import {
   aggregateType,
@@ -390,7 +390,11 @@ onEmbeddedEngine(() => {
       [' after a split', true],
     ])('that no model has any more holds back nothing for ever%s', async (_, isSplit) => {
       await meters.node.close();
-      await meters.open(meter(), [total(1)]);
+      // A store whose only view is gone looks recovered, and a node without features has no built-in views.
+      const other = defineIndex({ name: 'tags', version: 1, of: customer, keys: ({ tags }) => tags });
+      const model = createModel([customer, meter()], [total(1), other]);
+      meters.node = await openNode({ database: meters.database, clock: meters.clock, model });
+      await meters.node.start({ client: 'localhost:1', control: 'localhost:2' });
       await meters.measure('ada', 10);
       expect(await read()).toEqual([sumTo(10)]);
       if (isSplit) {

@@ -36,7 +36,7 @@ const ROUNDS = 8;
 
 /** The manual's rates, in bytes of keys and values. */
 const BYTES_PER = {
-  removedStream: 80,
+  removedStream: 95,
   appendId: 70,
   removedPerson: 3000,
   membership: 400,
