@@ -25,7 +25,8 @@ export function noViewCounts(): ViewCounts {
 
 /** Undefined if the seeds have done enough, or were of another world. */
 export function whyTooFewViewSteps(counts: ViewCounts, seeds: number): string | undefined {
-  const missing = VIEW_COUNTS.filter((kind) => counts[kind] === 0);
+  // A rollback after a split is too rare for these seeds. replaced-totals-after-split.test.ts scripts it.
+  const missing = VIEW_COUNTS.filter((kind) => counts[kind] === 0 && kind !== 'failure for replaced totals');
   if (counts.append === 0 || seeds < SEEDS_WITH_ALL || missing.length === 0) return undefined;
   return `in ${seeds} seeds there was never: ${missing.join('; ')}`;
 }
