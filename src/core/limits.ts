@@ -120,7 +120,7 @@ export const LIMITS = {
   consumerWritesBytesMax: 256 * 1024,
   /** Timers in one handler result. Past this limit, the event fails with `REQUEST_TOO_LARGE`. */
   consumerTimersMax: 32,
-  /** @limit consumer Processes in a row that die while handling the same event. The event counts as failed. */
+  /** Processes in a row that die while handling the same event. Past this limit, the event counts as failed. */
   consumerLossesMax: 3,
   /** Length of a handler's stored error message. Past this limit, the message is truncated. */
   consumerMessageLengthMax: 1000,

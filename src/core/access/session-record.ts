@@ -5,7 +5,7 @@ import type { AccessChange } from './access-admin.js';
 import type { Account } from './account.js';
 
 export const SESSION_LIMITS = {
-  /** @limit access Duration of a console session. The console asks you to sign in again. */
+  /** Duration of a console session. Past this limit, the console asks you to sign in again. */
   sessionMsMax: 8 * 3_600_000,
   /**
    * @limit access Sessions that were signed out and have not yet expired. Signing out only deletes the cookie, and the

@@ -25,7 +25,7 @@ import { InflationQueue, inflateSmall } from './inflation.js';
 
 /**
  * Larger than a request, so that one oversized call in an `Exchange` message can be refused alone.
- * @limit grpc Size of a gRPC message. The call or stream ends with `REQUEST_TOO_LARGE`.
+ * Size of a gRPC message. Past this limit, the call or stream ends with `REQUEST_TOO_LARGE`.
  */
 export const GRPC_MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 export const PREFIX_BYTES = 5;

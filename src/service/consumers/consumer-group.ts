@@ -42,7 +42,7 @@ export interface ConsumerGroupOptions {
 }
 
 /**
- * @limit consumer Time that a node waits to hear from a consumer's process. The process's events go to other processes.
+ * Time that a node waits to hear from a consumer's process. Past this limit, its events go to other processes.
  */
 const SILENCE_MS_MAX = 4_000;
 /** A shorter `SILENCE_MS_MAX` for a process whose call was aborted, since that process may have ended. */

@@ -8,7 +8,7 @@ import {
 import type { Clock } from '../../ports/clock.js';
 
 /**
- * @limit consumer Time that an event waits for a process whose filter matches it. The filters of the running processes
+ * Time that an event waits for a process whose filter matches it. Past this limit, the filters of the running processes
  * take effect, the event is skipped, and the node logs a warning.
  */
 const SETTLE_MS = 5_000;

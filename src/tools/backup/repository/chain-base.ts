@@ -6,8 +6,7 @@ import { checkFits, checkNotTakenOver } from './check-scrubbed-chain.js';
 import { openChain } from './repository.js';
 
 /**
- * @limit backup Data of a chain that is verified before a backup continues it. For the remaining files, only the sizes
- * are checked.
+ * Data of a chain that is verified before a backup continues it. For the remaining files, only the sizes are checked.
  */
 const CHAIN_CHECK_BYTES_MAX = 256 * 1024 * 1024;
 

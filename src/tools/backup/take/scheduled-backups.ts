@@ -34,7 +34,7 @@ export interface ScheduledBackupOptions {
   rate: ByteRate;
 }
 
-/** @limit backup Backups in one chain of `backup --every`. The next backup is a full one. */
+/** Backups in one chain of `backup --every`. Past this limit, the next backup is a full one. */
 const CHAIN_LENGTH_MAX = 24;
 
 /**
