@@ -12,6 +12,8 @@ const intake = [
     of: customer,
     events: ['tagged'],
     timeoutMs: 30_000,
+    // Few calls for each turn of the event loop. A client sends its requests again if the node seems to hang.
+    concurrency: 8,
     async add({ data: { tag } }) {
       enrichments.set(tag, (enrichments.get(tag) ?? 0) + 1);
       if (tag === 'flaky' && enrichments.get(tag) === 1) throw new Error('the service is down');

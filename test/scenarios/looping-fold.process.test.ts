@@ -100,9 +100,11 @@ it('rehearse names the customer whose fold loops', async () => {
 });
 
 describe('in a program of the user', () => {
-  async function outputOf(program: string): Promise<string> {
-    const args = ['--max-old-space-size=512', '--input-type=module', '--eval', program];
-    return (await promisify(execFile)(process.execPath, args)).stdout;
+  async function outputOf(program: string, flags: readonly string[] = []): Promise<string> {
+    const args = [...flags, '--max-old-space-size=512', '--input-type=module', '--eval', program];
+    // Node.js 20 warns of its permission model, which must not fail the test.
+    const env = flags.length === 0 ? process.env : { ...process.env, TEST_WARNINGS_FILE: '' };
+    return (await promisify(execFile)(process.execPath, args, { env })).stdout;
   }
 
   it('an embedded node fails the lookups of loops, and waits for a slow fold', async () => {
@@ -123,8 +125,15 @@ describe('in a program of the user', () => {
     expect(output).toBe('found\nFOLD_FAILED\nFOLD_FAILED\nfound\n');
   });
 
-  it('given and checkProjection fail', async () => {
-    const output = await outputOf(`
+  const permission = ['--permission', '--experimental-permission'].find((flag) =>
+    process.allowedNodeEnvironmentFlags.has(flag),
+  )!;
+
+  it.each([
+    ['with the inspector', []],
+    ['where the inspector is denied', [permission, '--allow-fs-read=*']],
+  ])('given and checkProjection fail %s', async (_, flags) => {
+    const program = `
       import { checkProjection, defineProjection, given } from 'ringfold/model';
       import { task } from ${JSON.stringify(LOOPING_MODEL)};
       const sum = defineProjection({
@@ -136,8 +145,8 @@ describe('in a program of the user', () => {
       for (const test of [() => given(task).when(event('fills')), () => checkProjection(sum, events)]) {
         try { test(); } catch ({ message }) { console.log(message); }
       }
-    `);
-    expect(output).toMatch(
+    `;
+    expect(await outputOf(program, flags)).toMatch(
       /fold of 'task' failed .* filled .*\n.*'merge' of projection 'sum' .* did not return/,
     );
   });

@@ -53,36 +53,45 @@ export class Overrun extends LoopError {
   }
 }
 
-let enter: ((work: () => void, options: RunningScriptOptions) => void) | undefined;
+/** Runs work so that V8 can terminate it. Returns true if the outcome must not count, although the work may have ended. */
+export type Entrance = (work: () => void) => boolean;
 
-/** Runs `work` inside a script, because only `vm` can turn V8's termination into an error that a caller can catch. */
-export function runInterruptibly<Result>(
-  work: () => Result,
-  options: RunningScriptOptions,
-): Result | typeof INTERRUPTED {
-  enter ??= createEntrance();
+export function runInterruptibly<Result>(work: () => Result, enter: Entrance): Result | typeof INTERRUPTED {
   let result: Result | typeof INTERRUPTED = INTERRUPTED;
   let failure: { thrown: unknown } | undefined;
-  try {
-    enter(() => {
-      try {
-        result = work();
-      } catch (thrown) {
-        failure = { thrown };
-      }
-    }, options);
-  } catch (thrown) {
-    const { code } = Object(thrown);
-    if (code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT' && code !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw thrown;
-    // A timeout can fire after the work has ended, and its outcome then counts. A signal must always be reported.
-    if (options.breakOnSigint) return INTERRUPTED;
-  }
+  const isDiscarded = enter(() => {
+    try {
+      result = work();
+    } catch (thrown) {
+      failure = { thrown };
+    }
+  });
+  if (isDiscarded) return INTERRUPTED;
   if (failure !== undefined) throw failure.thrown;
   return result;
 }
 
+let runScript: ((work: () => void, options: RunningScriptOptions) => void) | undefined;
+
+/** Enters a script, where `vm` turns V8's termination into an error. */
+export function scriptEntrance(options: RunningScriptOptions): Entrance {
+  return (work) => {
+    runScript ??= compileScript();
+    try {
+      runScript(work, options);
+      return false;
+    } catch (thrown) {
+      const { code } = Object(thrown);
+      // A timeout can fire after the work has ended, and its outcome then counts. A signal must always be reported.
+      if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return false;
+      if (code === 'ERR_SCRIPT_EXECUTION_INTERRUPTED') return true;
+      throw thrown;
+    }
+  };
+}
+
 /** The script has a context of its own, so it needs no global, which a test runner's sandbox would hide from it. */
-function createEntrance(): NonNullable<typeof enter> {
+function compileScript(): NonNullable<typeof runScript> {
   const vm = process.getBuiltinModule('node:vm');
   const context = vm.createContext();
   const setWork: (work?: () => void) => void = vm.runInContext(

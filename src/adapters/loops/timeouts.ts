@@ -7,6 +7,7 @@ import {
   runInterruptibly,
   WAITING_FACTOR,
 } from './call-timer.js';
+import { timedEntrance } from './timed-evaluation.js';
 
 /** The time of the first attempt. A loop can fill this many bytes in a millisecond, so a small heap shortens it. */
 const FIRST_ATTEMPT_MS = 250;
@@ -17,7 +18,7 @@ const ATTEMPT_GROWTH = 4;
 const MARGIN = 1.1;
 
 /**
- * Stops calls with the `timeout` of `vm`. That works in any process, but starts a thread for each call or batch.
+ * Stops calls with a timeout. That works in any process, but costs about 30 µs for each call or batch.
  *
  * A timeout knows neither CPU time nor memory. So a call gets attempts of growing length, and both are measured in
  * between. An attempt during which the machine was frozen has used neither, and is only repeated.
@@ -37,7 +38,7 @@ export class Timeouts implements CallTimer {
     for (let longestAttempts = 0; longestAttempts < 2; ) {
       leastBytes = Math.min(leastBytes, heapBytes());
       const usedMs = cpuStopwatch();
-      const result = runInterruptibly(work, { timeout: Math.ceil(timeoutMs), displayErrors: false });
+      const result = runInterruptibly(work, timedEntrance(timeoutMs));
       if (result !== INTERRUPTED) return result;
       const cpuMs = Math.min(usedMs(), timeoutMs);
       const filledBytes = Math.max(heapBytes() - leastBytes, 1);
@@ -52,13 +53,13 @@ export class Timeouts implements CallTimer {
 
   runOnce<Result>(work: () => Result, cpuMsMax: number): Result | typeof INTERRUPTED {
     const usedMs = cpuStopwatch();
-    const result = runInterruptibly(work, { timeout: Math.ceil(cpuMsMax * MARGIN), displayErrors: false });
+    const result = runInterruptibly(work, timedEntrance(cpuMsMax * MARGIN));
     if (result === INTERRUPTED && usedMs() >= cpuMsMax) throw new Overrun('time', cpuMsMax);
     return result;
   }
 
   tryBatch<Result>(work: () => Result): Result | typeof INTERRUPTED {
-    return runInterruptibly(work, { timeout: this.#firstAttemptMs, displayErrors: false });
+    return runInterruptibly(work, timedEntrance(this.#firstAttemptMs));
   }
 
   runInBatch<Result>(work: () => Result): Result {

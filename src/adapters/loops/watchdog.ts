@@ -19,6 +19,7 @@ import {
   INTERRUPTED,
   Overrun,
   runInterruptibly,
+  scriptEntrance,
   WAITING_FACTOR,
 } from './call-timer.js';
 import { Timeouts } from './timeouts.js';
@@ -94,7 +95,7 @@ const THREAD = `
   parentPort.postMessage('loaded');
 `;
 
-const ON_SIGINT = { breakOnSigint: true, displayErrors: false };
+const ON_SIGINT = scriptEntrance({ breakOnSigint: true, displayErrors: false });
 
 export class Watchdog implements CallTimer {
   readonly #shared = new Int32Array(new SharedArrayBuffer(4 * Int32Array.BYTES_PER_ELEMENT));
