@@ -1,8 +1,10 @@
 /** Views and consumers in a backup ↔ bytes: proto/ringfold/internal/keepers.proto. Decoding throws on other bytes. */
+
 import type { CheckpointsChunk } from '../core/stream/checkpoints-chunk.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import { decodeCursor, encodeCursor } from './checkpoint.js';
 import { ringfold } from './generated/messages.js';
+import { rangeFromMessage } from './hash-range.js';
 
 const { KeepersChunk: Message } = ringfold.internal;
 
@@ -41,6 +43,7 @@ export function decodeCheckpointsChunk(bytes: Uint8Array): CheckpointsChunk {
         fingerprint: checkpoint.fingerprint ?? '',
         cursor: decodeCursor(checkpoint.cursor ?? NO_BYTES),
         hasRows: checkpoint.hasRows ?? false,
+        ...(checkpoint.pool && { pool: rangeFromMessage(checkpoint.pool) }),
         ...(checkpoint.number && {
           build: { number: checkpoint.number, ...(checkpoint.isRestored && { isRestored: true }) },
         }),

@@ -1,7 +1,9 @@
 /** Rows of indexes and projections ↔ bytes: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes. */
+
 import type { Checkpoints, Posting, Total } from '../core/stream/checkpoints.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
+import { rangeFromMessage } from './hash-range.js';
 
 const messages = ringfold.internal;
 
@@ -28,6 +30,7 @@ export function decodeCheckpoints(value: Uint8Array): Checkpoints {
       isByCustomer: checkpoint.isByCustomer ?? false,
       fingerprint: checkpoint.fingerprint ?? '',
       ...(checkpoint.isRestored && { isRestored: true }),
+      ...(checkpoint.firstRange && { firstRange: rangeFromMessage(checkpoint.firstRange) }),
     })),
   };
 }

@@ -1,8 +1,10 @@
 /** Key queries between nodes, and page tokens ↔ bytes: proto/ringfold/internal/query.proto. */
+
 import { RingfoldError } from '../core/errors.js';
 import type { KeyPage, KeyPlace, KeyQuery, RunMatches } from '../core/key-pages.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';
+import { rangeFromMessage } from './hash-range.js';
 import { seal } from './sealed-text.js';
 
 const messages = ringfold.internal;
@@ -47,15 +49,20 @@ export function decodeKeyQuery(bytes: Uint8Array): RemoteKeyQuery {
   };
 }
 
-export function encodeKeyPage({ rows, hasMore }: KeyPage): Uint8Array {
-  return messages.KeyQueryResponse.encode({ rows: rows as KeyPage['rows'][number][], hasMore }).finish();
+export function encodeKeyPage({ rows, hasMore, pools = [] }: KeyPage): Uint8Array {
+  return messages.KeyQueryResponse.encode({
+    rows: rows as KeyPage['rows'][number][],
+    hasMore,
+    pools: [...pools],
+  }).finish();
 }
 
 export function decodeKeyPage(bytes: Uint8Array): KeyPage {
-  const { rows, hasMore } = messages.KeyQueryResponse.decode(bytes);
+  const { rows, hasMore, pools } = messages.KeyQueryResponse.decode(bytes);
   return {
     rows: rows.map((row) => ({ ...placeFromMessage(row), value: row.value ?? NO_BYTES })),
     hasMore,
+    ...(pools.length > 0 && { pools: pools.map(rangeFromMessage) }),
   };
 }
 

@@ -1,6 +1,7 @@
 import type { SetChanges } from '../core/stream/log-entry.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import type { ringfold } from './generated/messages.js';
+import { rangeFromMessage } from './hash-range.js';
 
 const CHANGE_OVERHEAD_BYTES = 16;
 
@@ -26,6 +27,7 @@ export function setToMessage(entry: SetChanges): ringfold.internal.ISetCommand {
       isByCustomer: checkpoint.isByCustomer || undefined,
       fingerprint: checkpoint.fingerprint,
       isRestored: checkpoint.isRestored || undefined,
+      firstRange: checkpoint.firstRange,
     })),
   };
 }
@@ -53,6 +55,7 @@ export function setFromMessage(message: ringfold.internal.ISetCommand): SetChang
       isByCustomer: checkpoint.isByCustomer ?? false,
       fingerprint: checkpoint.fingerprint ?? '',
       ...(checkpoint.isRestored && { isRestored: true }),
+      ...(checkpoint.firstRange && { firstRange: rangeFromMessage(checkpoint.firstRange) }),
     })),
   };
 }

@@ -22,6 +22,8 @@ export const FEATURE_LEVELS = {
   returningEvents: 12,
   /** An index marks the customers that it has left out, with a key that no search returns. */
   leftOutKeys: 12,
+  /** The checkpoint of shared totals records the range with which it began. */
+  totalPools: 12,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

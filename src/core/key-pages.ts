@@ -1,4 +1,5 @@
 import { compareBytes, latin1Text } from '../lib/binary/bytes.js';
+import type { KeyRange } from './key-range.js';
 import type { EncodedKeyRange } from './model/view-types.js';
 
 /** Asks for a page of an index, a projection or the list of customers, in key order. */
@@ -26,6 +27,8 @@ export interface KeyPage {
   readonly rows: readonly KeyRow[];
   /** There is more after the last row. */
   readonly hasMore: boolean;
+  /** The pools of the partitions' shared totals. See `total-pools.ts`. */
+  readonly pools?: readonly KeyRange[];
 }
 
 /** The customers that each search of a run has found, as in `KeyPlace.who`. Undefined for a search that was left out. */

@@ -293,6 +293,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     const queries = new KeyQueries({
       builds,
       viewVersions,
+      viewProblems,
       engine,
       partitions: local,
       ownerWatch,

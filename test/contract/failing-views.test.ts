@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
+import { customerHash } from '../../src/core/hash.js';
 import {
   createModel,
   customer,
@@ -15,6 +16,7 @@ import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import { collect } from '../support/collect.js';
 import * as jobs from '../support/job-rounds.js';
 import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
@@ -111,6 +113,11 @@ const redactTax = (customerId: string, revision: number) =>
 /** Appends 32 charges of 10 cents, because retention checks a stream after every 16 events. */
 async function chargeOften(customerId: string): Promise<void> {
   for (let count = 0; count < 32; count++) await charge(customerId, 10);
+}
+
+async function exported(): Promise<CustomerHistory[]> {
+  const chunks = await collect(node.store.export({ after: NO_BYTES }, anyCall));
+  return chunks.flatMap(({ customers }) => customers);
 }
 
 async function firstRevision(customerId: string): Promise<number> {
@@ -344,9 +351,7 @@ describe('a build over a truncated stream', () => {
   });
 
   it('goes on for an import, and the status says that the view is partial', async () => {
-    const histories: CustomerHistory[] = [];
-    for await (const { customers } of node.store.export({ after: NO_BYTES }, anyCall))
-      histories.push(...customers);
+    const histories = await exported();
     for (const history of histories) await node.store.restore(history, anyCall);
     expect(await statusOf('net')).toBeUndefined();
     database = newDatabase();
@@ -356,6 +361,48 @@ describe('a build over a truncated stream', () => {
     await start([net]);
     expect(await total('net')).toBe(10 * (await eventsOf(node.store, 'ada', USAGE)).length + 5);
     expect(await statusOf('net')).toMatchObject({ isPartial: true, isChanged: false, stoppedBy: '' });
+  });
+
+  it('is partial after an import during its first step', async () => {
+    const history = (await exported()).find(({ events }) => events[0]?.stateBefore)!;
+    const isInSamePartition = (id: string) => customerHash('', id) >>> 31 === history.customerHash >>> 31;
+    database = newDatabase();
+    await start([]);
+    await charge(['bob', 'cy', 'dee', 'eve', 'flo'].find(isInSamePartition)!, 5);
+    let imported: Promise<unknown> | undefined;
+    const amountOf = () => {
+      imported ??= node.store.restore(history, anyCall);
+      return 1;
+    };
+    await start([sum('net', { amountOf })]);
+    await total('net');
+    await imported;
+    expect(await statusOf('net')).toMatchObject({ isPartial: true });
+  });
+
+  it('is refused while an import has stored the truncation, but no event yet', async () => {
+    const history = (await exported()).find(({ events }) => events[0]?.stateBefore)!;
+    database = newDatabase();
+    await start([]);
+    const events = history.events.map((event) => ({ ...event, data: utf8Bytes('{') }));
+    await expect(node.store.restore({ ...history, events }, anyCall)).rejects.toThrow();
+    await start([net]);
+    await expect(total('net')).rejects.toMatchObject(refused);
+    await node.store.remove(aRemove('ada'), anyCall);
+    expect(await total('net')).toBeUndefined();
+  });
+
+  it('is refused with its way out, after a redaction has dropped an index that the model lacked', async () => {
+    const eventKeys = () => ['any'];
+    const index = { name: 'any', version: 1, of: usage, eventKeys };
+    await start([defineIndex({ ...index, retainedOnly: true })]);
+    await found('any');
+    await start([]);
+    await redactTax('ada', 32);
+    await start([defineIndex(index)]);
+    await expect(found('any')).rejects.toMatchObject(refused);
+    await start([defineIndex({ ...index, retainedOnly: true })]);
+    expect(await found('any')).toEqual(['ada any', 'bob any']);
   });
 });
 

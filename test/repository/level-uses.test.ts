@@ -22,6 +22,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   encryptedLinks: 1,
   leftOutKeys: 1,
   returningEvents: 3,
+  totalPools: 2,
   twoDisks: 2,
 };
 

@@ -101,7 +101,7 @@ async function restoreOne(
   if (until !== undefined) checkReaches(chain, until.getTime());
   const { laterChanges, removalNote } = await import('../../tools/backup/removals/removals-to-apply.js');
   const removal = isStreamed ? undefined : await removalNote(chain, customerId, session.stopped);
-  const request = { chain, isStreamed, ignoreLedger, hasUntil: until !== undefined, signal: session.stopped };
+  const request = { chain, isStreamed, ignoreLedger, untilMs: until?.getTime(), signal: session.stopped };
   const changes = await laterChanges(request, customerId);
   let exitCode: ExitCode = EXIT.ok;
   const totals = await session.withClient(async (client) => {

@@ -1,5 +1,6 @@
 /** Views and consumers as a backup holds them: see proto/ringfold/internal/keepers.proto. */
 
+import type { KeyRange } from '../key-range.js';
 import type { CheckpointRecord, Total } from './checkpoints.js';
 import type { Cursor } from './cursor.js';
 
@@ -15,6 +16,8 @@ export interface BackedUpCheckpoint extends CheckpointDefinition {
   readonly hasRows: boolean;
   /** For shared totals: the build, as the backup's tombstones name it. */
   readonly build?: Pick<CheckpointRecord, 'number' | 'isRestored'>;
+  /** See `total-pools.ts`. */
+  readonly pool?: KeyRange;
 }
 
 export interface CheckpointList {

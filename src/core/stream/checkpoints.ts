@@ -1,3 +1,5 @@
+import type { KeyRange } from '../key-range.js';
+
 /**
  * The checkpoints of a partition's views and consumers. They are the same on every replica. The protos call a
  * checkpoint and its rows a "keeper".
@@ -24,6 +26,8 @@ export interface CheckpointRecord {
   readonly fingerprint: string;
   /** It began with the shared totals of a backup. From feature level 12 on. */
   readonly isRestored?: boolean;
+  /** For shared totals that began empty: the partition's range at that time. From feature level 12 on. */
+  readonly firstRange?: KeyRange;
 }
 
 type Fingerprinted = Pick<CheckpointRecord, 'fingerprint'>;

@@ -13,6 +13,7 @@ import type {
   RemovedAppend,
   StreamGuard,
 } from '../customer-store.js';
+import type { KeyRange } from '../key-range.js';
 import type { Redaction } from '../redaction.js';
 import type { Commit, FoldedState } from './records.js';
 import type { RemovalGuarded } from './removal-guard.js';
@@ -246,6 +247,7 @@ export interface CheckpointChange {
   fingerprint: string;
   /** As in `CheckpointRecord`. */
   isRestored?: boolean;
+  firstRange?: KeyRange;
 }
 
 export interface CustomerKeysChange {

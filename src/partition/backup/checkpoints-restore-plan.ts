@@ -1,4 +1,5 @@
 /** Decides what a restore makes of the views and consumers that the parts of a backup list. */
+
 import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { joinFilters } from '../../core/consumer-filter.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
@@ -11,6 +12,7 @@ import {
 } from '../../core/stream/checkpoints-chunk.js';
 import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
 import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.js';
+import { hasBrokenPool } from '../../core/stream/total-pools.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { checkpointIdOf, consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
 import { type Derived, definitionOf } from '../views/derive-step.js';
@@ -36,7 +38,14 @@ export interface CheckpointsPlanOptions {
 }
 
 /** What becomes of a view whose rows are in the backup. */
-export type ViewFate = 'restored' | 'redefined' | 'rebuilt' | 'missing' | 'fromEarlier' | 'notTurnedBack';
+export type ViewFate =
+  | 'restored'
+  | 'redefined'
+  | 'rebuilt'
+  | 'missing'
+  | 'fromEarlier'
+  | 'notTurnedBack'
+  | 'partlyDropped';
 
 /** A consumer that started so shortly before a part's moment may not have reached that partition yet. */
 const STARTING_MS_MAX = 300_000;
@@ -46,11 +55,13 @@ export class CheckpointsPlan {
   private readonly targetViews: ReadonlyMap<string, CheckpointDefinition>;
   /** The views that the target gets. */
   private readonly views: readonly CheckpointDefinition[];
+  /** The projections whose totals do not add up in the backup. */
+  readonly #partlyDropped: ReadonlySet<string>;
   /** For each consumer, the parts that have it. */
   private readonly consumerParts: ReadonlyMap<string, readonly ListedPart[]>;
 
   constructor(options: CheckpointsPlanOptions) {
-    const { parts, views } = options;
+    const { parts, earlierParts = parts, views } = options;
     const listed = parts.flatMap(({ keepers }) => keepers.filter(isView));
     this.options = options;
     this.targetViews = new Map(views.map((view) => [view.id, view]));
@@ -58,6 +69,9 @@ export class CheckpointsPlan {
     const names = new Set(views.map(withoutVersion));
     this.views = [...groupBy(listed, ({ id }) => id)].flatMap(
       ([id, [own]]) => this.targetViews.get(id) ?? (names.has(withoutVersion(own!)) ? [] : own!),
+    );
+    this.#partlyDropped = new Set(
+      this.views.map(({ id }) => id).filter((id) => isPartlyDropped(id, earlierParts)),
     );
     const named = parts.flatMap((part) => [...consumersIn(part).keys()].map((name) => ({ name, part })));
     this.consumerParts = new Map(
@@ -91,7 +105,7 @@ export class CheckpointsPlan {
   takesRows(checkpoint: BackedUpCheckpoint, part: ListedPart): boolean {
     const { parts, earlierParts = parts } = this.options;
     if (!isView(checkpoint)) return parts.includes(part);
-    return earlierParts.includes(part) && this.views.some((view) => fits(checkpoint, view));
+    return earlierParts.includes(part) && this.views.some((view) => this.#continues(checkpoint, view));
   }
 
   /** The projections whose shared totals are restored, as the part with this hash lists them. */
@@ -100,7 +114,7 @@ export class CheckpointsPlan {
     const range = { start: hash, end: hash + 1 };
     const sources = earlierParts.filter((part) => intersectionOf(part, range));
     return this.views.filter(hasSharedTotals).flatMap((view) => {
-      const listed = sources[0]?.keepers.find((one) => fits(one, view));
+      const listed = sources[0]?.keepers.find((one) => this.#continues(one, view));
       return listed === undefined ? [] : { ...listed, cursor: this.viewOf(view, sources, range).cursor };
     });
   }
@@ -116,10 +130,15 @@ export class CheckpointsPlan {
     ];
   }
 
+  #continues(checkpoint: BackedUpCheckpoint, view: CheckpointDefinition): boolean {
+    return fits(checkpoint, view) && !this.#partlyDropped.has(view.id);
+  }
+
   private fateOf(held: readonly BackedUpCheckpoint[]): ViewFate {
     const { id } = held[0]!;
     const view = this.views.find((one) => one.id === id);
     if (view === undefined || !held.every((checkpoint) => fits(checkpoint, view))) return 'rebuilt';
+    if (this.#partlyDropped.has(id)) return 'partlyDropped';
     const { earlierParts } = this.options;
     if (earlierParts !== undefined) {
       const isThere = earlierParts.some(({ keepers }) =>
@@ -148,7 +167,7 @@ export class CheckpointsPlan {
     let hasRows = false;
     let lacksEvents = false;
     for (const part of sources) {
-      const checkpoint = part.keepers.find((one) => fits(one, view));
+      const checkpoint = part.keepers.find((one) => this.#continues(one, view));
       if (checkpoint === undefined) continue;
       hasRows = true;
       // Keep the backup's fingerprint, so that `ringfold status` reports a changed definition, as it does after a
@@ -217,6 +236,15 @@ function fits(checkpoint: BackedUpCheckpoint, view: CheckpointDefinition): boole
     checkpoint.aggregateType === aggregateType &&
     checkpoint.isByCustomer === isByCustomer
   );
+}
+
+/** The restored cluster counts the customers of a part that lacks the projection, as if that part had begun a pool. */
+function isPartlyDropped(id: string, parts: readonly ListedPart[]): boolean {
+  const poolIn = (part: ListedPart) => {
+    const checkpoint = part.keepers.find((one) => one.id === id);
+    return checkpoint === undefined ? part : (checkpoint.pool ?? []);
+  };
+  return hasBrokenPool(parts.flatMap(poolIn));
 }
 
 function consumersIn({ keepers }: ListedPart): Map<string, BackedUpCheckpoint[]> {

@@ -14,6 +14,7 @@ import {
   type KeyedTotal,
 } from '../../core/stream/checkpoints-chunk.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
+import { poolOf } from '../../core/stream/total-pools.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionStorage, Row, RowScan } from '../../ports/storage.js';
@@ -154,7 +155,9 @@ function portable(
   const cursor = withoutCustomers(inherited, new Set(gone));
   const fingerprint = consumerOf(record) === undefined ? record.fingerprint : portableSettings(record, own);
   const build = { number: record.number, ...(record.isRestored && { isRestored: true }) };
-  return { id, aggregateType, isByCustomer, fingerprint, cursor, ...(hasSharedTotals(record) && { build }) };
+  const pool = poolOf(record, { wasSplit: storage.getSync(keys.rangeRow()) !== undefined, restoredAtIndex });
+  const shared = hasSharedTotals(record) && { build, ...(pool && { pool }) };
+  return { id, aggregateType, isByCustomer, fingerprint, cursor, ...shared };
 }
 
 /**

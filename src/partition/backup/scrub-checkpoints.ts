@@ -20,6 +20,7 @@ import {
 } from '../../core/stream/consumer-stream-state.js';
 import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
+import { isIndex } from '../write/apply-checkpoint-changes.js';
 
 /**
  * Whether a customer's stream was removed after the backup. Without an aggregate: whether the whole customer was. It is
@@ -27,11 +28,14 @@ import { consumerOf } from '../consumers/consumer-checkpoints.js';
  * @param isOfIndex also return true after a redaction, because only the model knows which index keys came from the old
  * value
  */
-export type IsRemoved = (
-  customerId: string,
-  aggregateType: string | undefined,
-  isOfIndex?: boolean,
-) => boolean | Promise<boolean>;
+export interface IsRemoved {
+  (customerId: string, aggregateType: string | undefined, isOfIndex?: boolean): boolean | Promise<boolean>;
+  /** By aggregate: the hashes of the customers who were redacted after the backup, in order. */
+  readonly redactedHashes?: ReadonlyMap<string, readonly number[]>;
+}
+
+/** With more ranges, an index reads all events of a part again. Each save of its checkpoint carries the ranges. */
+const RANGES_MAX = 64;
 
 /**
  * A section without the index keys, totals by customer and consumers' rows of removed streams, without unfinished writes to
@@ -83,9 +87,28 @@ class RemovalFilter {
           gone.add(customerId);
       }
       this.dropped += gone.size;
-      left.push({ ...checkpoint, cursor: withoutCustomers(checkpoint.cursor, gone) });
+      const cursor = withoutCustomers(checkpoint.cursor, gone);
+      const redacted = isIndex(checkpoint) && this.isRemoved.redactedHashes?.get(checkpoint.aggregateType);
+      left.push({ ...checkpoint, cursor: redacted ? this.#rewound(cursor, redacted) : cursor });
     }
     return { kind: 'list', keepers: left };
+  }
+
+  /**
+   * Takes the hashes of redacted customers out of an index's position, because their keys are dropped. The restored index
+   * reads their events again, and is partial if some of those are truncated.
+   */
+  #rewound(cursor: Cursor, hashes: readonly number[]): Cursor {
+    const inherited = (cursor.inherited ?? []).flatMap((one) => {
+      const { start, end } = one.range;
+      const inside = hashes.filter((hash) => start <= hash && hash < end);
+      this.dropped += inside.length;
+      return [start - 1, ...inside]
+        .map((hash, at) => ({ ...one, range: { start: hash + 1, end: inside[at] ?? end } }))
+        .filter(({ range }) => range.start < range.end);
+    });
+    const isTooLong = inherited.length > Math.max(RANGES_MAX, cursor.inherited?.length ?? 0);
+    return { ...cursor, inherited: isTooLong ? [] : inherited };
   }
 
   async rows(chunk: DerivedRowsChunk, keepers: readonly BackedUpCheckpoint[]): Promise<DerivedRowsChunk> {

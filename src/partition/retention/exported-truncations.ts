@@ -1,6 +1,7 @@
 import type { CustomerHistory, ExportChunk, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { hadCounted } from '../../core/stream/counted-revisions.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
@@ -110,8 +111,10 @@ export async function restoreStatesBefore(
   const address = customerAddress('', customerId, customerHash);
   for (const { stateBefore: before, aggregateType, revision: firstRevision, appendId } of events) {
     if (before === undefined || firstRevision === 0) continue;
+    const scope = new PartitionScope(copy);
+    const lacksEvents = await lackingViews(scope, address, aggregateType, firstRevision);
     // Mark the views first. A repeated import could not tell that this one has brought the truncation.
-    await markLackingViews(new PartitionScope(copy), address, aggregateType, firstRevision);
+    await markPartial(scope, lacksEvents);
     const outcome = await copy.log.propose(
       {
         kind: 'cut',
@@ -130,26 +133,28 @@ export async function restoreStatesBefore(
       context,
     );
     if (outcome.kind === 'refused') throw outcome.error;
+    // A view that has begun meanwhile may not have seen the truncation.
+    await scope.readIndex();
+    await markPartial(scope, lacksEvents);
   }
 }
 
-/** Marks the views that will lack a new stream's events before `firstRevision`. Shared totals may have kept them. */
-async function markLackingViews(
+/** Selects the views that will lack a new stream's events before `firstRevision`. Shared totals may have kept them. */
+async function lackingViews(
   scope: PartitionScope,
   address: CustomerAddress,
   aggregateType: string,
   firstRevision: number,
-): Promise<void> {
+): Promise<(view: CheckpointRecord) => boolean> {
   const [head, tombstone] = await withRows(
     scope,
     () => [scope.head(address, aggregateType), scope.tombstone(address)] as const,
   );
-  if (head !== undefined) return;
   const counted = tombstone?.counted?.find((stream) => stream.aggregateType === aggregateType);
-  await markPartial(
-    scope,
-    (view) => view.aggregateType === aggregateType && !hadCounted(counted, view, firstRevision - 1),
-  );
+  return (view) =>
+    head === undefined &&
+    view.aggregateType === aggregateType &&
+    !hadCounted(counted, view, firstRevision - 1);
 }
 
 function checkJson(state: Uint8Array, aggregateType: string): void {

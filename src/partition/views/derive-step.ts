@@ -10,7 +10,7 @@ import { sameViewIn } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { Index, ProjectedEvent, Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
-import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
+import { type CheckpointDefinition, hasSharedTotals } from '../../core/stream/checkpoints-chunk.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
 import type { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
@@ -263,7 +263,7 @@ export class DeriveStep {
       ...this.counters.map(({ definition, counter }) => [definition, counter.changes()] as const),
     ]);
     return [...this.views].map(([definition, record]) => ({
-      ...noChangeOf(definition, record),
+      ...noChangeOf(definition, record, this.context),
       ...changes.get(definition),
     }));
   }
@@ -487,8 +487,15 @@ export function definitionOf(view: Derived): CheckpointDefinition {
   };
 }
 
-export function noChangeOf(view: Derived, record: CheckpointRecord | undefined): CheckpointChange {
-  return { ...definitionOf(view), counter: record?.counter ?? 0, customers: [], totals: [] };
+export function noChangeOf(
+  view: Derived,
+  record: CheckpointRecord | undefined,
+  { scope, environment }: DeriveContext,
+): CheckpointChange {
+  const change = { ...definitionOf(view), counter: record?.counter ?? 0, customers: [], totals: [] };
+  const beginsPool =
+    record === undefined && hasSharedTotals(change) && environment.viewVersions.recordsFirstRanges;
+  return beginsPool ? { ...change, firstRange: scope.range } : change;
 }
 
 export function idOf({ kind, name, version }: Derived): string {

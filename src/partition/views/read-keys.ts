@@ -15,6 +15,7 @@ import { decodeKey, encodeKey, LEFT_OUT_KEY, selectKeys } from '../../core/model
 import type { Key } from '../../core/model/view-types.js';
 import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved-names.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { poolOf } from '../../core/stream/total-pools.js';
 import { asBuffer, NO_BYTES } from '../../lib/binary/bytes.js';
 import type { ByteRange, PartitionScope, Row } from '../partition-scope.js';
 import {
@@ -126,12 +127,15 @@ export async function countByScan(scope: PartitionScope, checkpoint: number, key
 /** A page of a projection's totals. */
 export async function readTotals(
   scope: PartitionScope,
-  { number, isByCustomer }: CheckpointRecord,
+  record: CheckpointRecord,
   query: KeyQuery,
 ): Promise<KeyPage> {
+  const { number, isByCustomer } = record;
+  const wasSplit = scope.get(scope.keys.rangeRow()) !== undefined;
+  const pool = poolOf(record, { wasSplit, restoredAtIndex: scope.restoredAtIndex });
   const isHere = ({ key }: KeyRow) =>
     !isByCustomer || scope.keys.has(customerHash('', String(decodeKey(key).key)));
-  return await collect(totals(scope, number, query), query, isHere);
+  return { ...(await collect(totals(scope, number, query), query, isHere)), ...(pool && { pools: [pool] }) };
 }
 
 /** The totals from one key to another, both included. */

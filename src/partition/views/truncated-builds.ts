@@ -2,14 +2,17 @@
  * A view that is built from events cannot count the truncated ones. It is refused, unless its definition has
  * `retainedOnly`. Only data that must open is counted all the same: that of a restore, an import or a recovery. Its views
  * are marked as partial, for `ringfold status`.
+ *
+ * An import marks the views that have checkpoints. So a check counts only if the view's checkpoint came before it.
  */
+
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { decodeCommit } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';
-import { headOf } from '../../core/stream/records.js';
+import { headOf, type RemovedStream } from '../../core/stream/records.js';
 import type { PartitionScope } from '../partition-scope.js';
 import { stateBefore } from '../retention/truncated-states.js';
 import { customerAddress, parseStreamKey, parseTruncationVersionKey } from '../rows/keys.js';
@@ -18,6 +21,7 @@ import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type Derived, idOf, noChangeOf } from './derive-step.js';
 import type { Stop } from './stop.js';
 import { isEarlierVersion, isOwnViewId, isViewId } from './view-ids.js';
+import type { ViewSources } from './view-sources.js';
 
 const PAGE_ROWS = 64;
 /** A mark tries this often, because each step of a view changes its checkpoint too. */
@@ -26,37 +30,51 @@ const MARK_ATTEMPTS_MAX = 100;
 /** Checks the views of one partition before their builds begin. */
 export class TruncatedBuilds {
   readonly #scope: PartitionScope;
+  readonly #sources: ViewSources;
   readonly #checked = new Set<Derived>();
 
-  constructor(scope: PartitionScope) {
+  constructor(scope: PartitionScope, sources: ViewSources) {
     this.#scope = scope;
+    this.#sources = sources;
   }
 
   /** Returns the views that must pass `check` before they are loaded. */
   async unchecked(views: readonly Derived[]): Promise<Derived[]> {
-    const scope = this.#scope;
     const beginning = views.filter((view) => !this.#checked.has(view) && this.#isAtBeginning(view));
     if (beginning.length === 0) return [];
-    const truncated = new Set<string>();
-    for await (const rows of scope.pages(scope.keys.all('cutVersion'), PAGE_ROWS))
-      for (const { key } of rows) truncated.add(parseTruncationVersionKey(key).aggregateType);
-    const unchecked = beginning.filter(({ aggregateType }) => truncated.has(aggregateType));
-    await this.#admitAfterRestore(unchecked);
-    return unchecked;
+    const truncated = await this.#truncatedAggregates();
+    const isAdmitted = (view: Derived) =>
+      !truncated.has(view.aggregateType) || (this.#isJustRestored && !this.#hasEarlierVersion(view));
+    const admitted = beginning.filter((view) => this.#recordOf(view) === undefined && isAdmitted(view));
+    if (admitted.length === 0) return beginning.filter(({ aggregateType }) => truncated.has(aggregateType));
+    await this.#admit(admitted);
+    return await this.unchecked(views);
   }
 
-  /** Returns the stop of a view that may not be built. It may read all of the partition's truncated streams. */
+  /**
+   * Returns the stop of a view that may not be built. It may read all of the partition's truncated streams. A view
+   * without a checkpoint gets one if it passes, and stays unchecked.
+   */
   async check(view: Derived): Promise<Stop | undefined> {
     const readAtIndex = this.#scope.appliedIndex;
+    const isNew = this.#recordOf(view) === undefined;
     const customerId = await this.#findTruncatedStream(view);
     if (customerId !== undefined) {
       // Partial totals must not replace those of an earlier version, which are complete.
-      if (this.#recordOf(view) === undefined || this.#hasEarlierVersion(view))
+      if (isNew || this.#hasEarlierVersion(view))
         return { view, customerId, readAtIndex, error: notBuilt(view, customerId) };
       await markPartial(this.#scope, ({ id }) => id === idOf(view));
     }
-    this.#checked.add(view);
+    if (isNew) await this.#admit([view]);
+    else this.#checked.add(view);
     return undefined;
+  }
+
+  async #truncatedAggregates(): Promise<Set<string>> {
+    const truncated = new Set<string>();
+    for await (const rows of this.#scope.pages(this.#scope.keys.all('cutVersion'), PAGE_ROWS))
+      for (const { key } of rows) truncated.add(parseTruncationVersionKey(key).aggregateType);
+    return truncated;
   }
 
   #isAtBeginning(view: Derived): boolean {
@@ -67,21 +85,22 @@ export class TruncatedBuilds {
     return fromIndex === 0 && scan === undefined && !isPartial(record);
   }
 
-  /**
-   * Gives the views checkpoints, if no view has run since a restore or a recovery. That tells them from views that a
-   * later model brings, also after a restart.
-   */
-  async #admitAfterRestore(views: readonly Derived[]): Promise<void> {
+  /** Whether no view has run since a restore or a recovery. */
+  get #isJustRestored(): boolean {
     const scope = this.#scope;
     const hasRun = ({ id, cursor }: CheckpointRecord) =>
       isViewId(id) && decodeCursor(cursor).fromIndex > scope.restoredAtIndex;
-    if (scope.checkpoints().keepers.some(hasRun)) return;
+    return !scope.checkpoints().keepers.some(hasRun);
+  }
+
+  /** Gives the views checkpoints. That tells them from views that a later model brings, also after a restart. */
+  async #admit(views: readonly Derived[]): Promise<void> {
+    const scope = this.#scope;
     const keepers = views
-      .filter((view) => this.#recordOf(view) === undefined && !this.#hasEarlierVersion(view))
-      .map((view) => noChangeOf(view, undefined));
-    if (keepers.length === 0) return;
+      .map((view) => this.#sources.of(view))
+      .map(({ definition, context }) => noChangeOf(definition, undefined, context));
     const changes = { keepers, derivedAtIndex: scope.appliedIndex, dropped: [] };
-    await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes);
+    if (!(await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes))) throw keepChanging();
   }
 
   /** Returns a customer whose truncated events the view lacks. The rows from a backup may include them. */
@@ -89,12 +108,15 @@ export class TruncatedBuilds {
     const scope = this.#scope;
     const record = this.#recordOf(view);
     const restored = (record && decodeCursor(record.cursor).inherited) ?? [];
+    const isOfView = ({ aggregateType }: RemovedStream) => aggregateType === view.aggregateType;
     const isTruncated = ({ key }: { key: Uint8Array }) => {
       const { customerId, aggregateType, hash } = parseStreamKey(key)!;
       if (aggregateType !== view.aggregateType) return false;
       const address = customerAddress('', customerId, hash);
       const head = headOf(scope.customer(address, 'peek'), aggregateType);
-      if (head === undefined || stateBefore(scope, address, head) === undefined) return false;
+      // An import stores a truncation before the events.
+      if (head === undefined) return scope.tombstone(address)?.cuts?.some(isOfView) === true;
+      if (stateBefore(scope, address, head) === undefined) return false;
       const passed = restored.filter(({ range }) => range.start <= hash && hash < range.end);
       if (passed.length === 0) return true;
       // Retention waits until the views stand just before the first event that stays. With `--until`, a view can come
@@ -137,7 +159,11 @@ export async function markPartial(
     attempts++;
     await scope.readIndex();
   }
-  throw new RingfoldError('UNAVAILABLE', 'the views of the partition keep changing; try again');
+  throw keepChanging();
+}
+
+function keepChanging(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'the views of the partition keep changing; try again');
 }
 
 function notBuilt({ kind, name, version, aggregateType }: Derived, customerId: string): RingfoldError {

@@ -14,7 +14,6 @@ import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
 import { ExpiredSweep } from './expired-sweep.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
-import { whyNotRebuilt } from './replaced-totals.js';
 import { compactedTotals, type KeyLifetime } from './stale-rows.js';
 import type { Stop } from './stop.js';
 import { TruncatedBuilds } from './truncated-builds.js';
@@ -75,7 +74,7 @@ export class Deriver implements EagerViews {
     this.#expired = new ExpiredSweep(scope);
     this.#moved = new MovedSweep(scope, isConsumed);
     this.#stops = new ViewStops(scope);
-    this.#truncated = new TruncatedBuilds(scope);
+    this.#truncated = new TruncatedBuilds(scope, this.sources);
     this.scope.signal.addEventListener('abort', this.close);
   }
 
@@ -142,7 +141,7 @@ export class Deriver implements EagerViews {
   faultsOf(view: Derived): { stoppedBy: RingfoldError | undefined; isPartial: boolean } {
     const record = this.scope.checkpoints().keepers.find(({ id }) => id === idOf(view));
     return {
-      stoppedBy: this.#stops.failureOf(view) ?? whyNotRebuilt(this.scope, view),
+      stoppedBy: this.#stops.failureOf(view),
       isPartial: record !== undefined && isPartial(record) && needsAllEvents(view),
     };
   }
@@ -353,7 +352,7 @@ export class Deriver implements EagerViews {
   }
 
   #failureOf(view: Derived): RingfoldError | undefined {
-    return this.sources.failureOf(view) ?? this.#stops.failureOf(view) ?? whyNotRebuilt(this.scope, view);
+    return this.sources.failureOf(view) ?? this.#stops.failureOf(view);
   }
 
   #reviewStops(): Promise<void> {

@@ -26,6 +26,8 @@ export class ViewProblems {
   /** For each index, why it has left out some customers. */
   readonly #reasons = new Map<View, Map<string, Reason>>();
   readonly #stopped = new Set<View>();
+  /** The failure of a projection's latest read on this node, if no single partition can see its cause. */
+  readonly readFailures = new Map<View, RingfoldError>();
 
   constructor(logger: Logger) {
     this.logger = logger;

@@ -143,8 +143,8 @@ export class Track {
   static async saveTogether(tracks: readonly Track[]): Promise<void> {
     const save = async () => {
       const ready = tracks.filter((track) => track.isCaughtUp);
-      const changes = ready.flatMap(({ views }) =>
-        [...views].map(([view, record]) => noChangeOf(view, record)),
+      const changes = ready.flatMap(({ views, context }) =>
+        [...views].map(([view, record]) => noChangeOf(view, record, context)),
       );
       if (ready.length > 0) await Track.#save(ready, changes, ready[0]!.readIndex);
     };
@@ -168,7 +168,8 @@ export class Track {
     const changes = await withRows(scope, () => this.derive(events, newStep, derivedAtIndex), expect);
     if (changes === undefined || this.#isClosed) return;
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
-    const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
+    const endsBuild = this.savedIndex === 0 && this.readIndex > 0;
+    const hasChanges = endsBuild || changes.some((change) => changesRows(change) || change.counter === 0);
     this.unsavedSteps++;
     const save = () => Track.#save([this], changes, derivedAtIndex);
     if (changes.some((change) => hasSharedTotals(change) && changesRows(change))) {
@@ -186,7 +187,10 @@ export class Track {
       const derivedAtIndex = this.context.scope.appliedIndex;
       const changes: CheckpointChange[] = [];
       for (const [view, record] of this.views)
-        changes.push({ ...noChangeOf(view, record), ...(record && (await amendmentOf(view, record))) });
+        changes.push({
+          ...noChangeOf(view, record, this.context),
+          ...(record && (await amendmentOf(view, record))),
+        });
       if (!changes.some(changesRows)) return false;
       await Track.#save([this], changes, derivedAtIndex);
       return true;

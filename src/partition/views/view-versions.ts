@@ -59,6 +59,10 @@ export class ViewVersions {
     return this.#featureLevel() >= FEATURE_LEVELS.leftOutKeys ? [LEFT_OUT_KEY] : [];
   }
 
+  get recordsFirstRanges(): boolean {
+    return this.#featureLevel() >= FEATURE_LEVELS.totalPools;
+  }
+
   /** Whether the stored rows of the view's earlier versions may go. If not, the view is awaited from now on. */
   mayReplace(view: View): boolean {
     if (isBuiltInViewVersion(view.version)) return true;

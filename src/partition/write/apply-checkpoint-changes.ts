@@ -143,7 +143,7 @@ function advance({ keepers, nextNumber }: Checkpoints, entry: SetEntry, index: n
 }
 
 function recordOf(change: CheckpointChange): Omit<CheckpointRecord, 'number' | 'cursor'> {
-  const { id, counter, aggregateType, isByCustomer, fingerprint, isRestored } = change;
+  const { id, counter, aggregateType, isByCustomer, fingerprint, isRestored, firstRange } = change;
   return {
     id,
     counter: counter + 1,
@@ -151,6 +151,7 @@ function recordOf(change: CheckpointChange): Omit<CheckpointRecord, 'number' | '
     isByCustomer,
     fingerprint,
     ...(isRestored && { isRestored }),
+    ...(firstRange && { firstRange }),
   };
 }
 

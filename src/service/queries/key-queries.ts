@@ -5,6 +5,7 @@
  *
  * Only `findReachable`, which is no public call, omits partitions that are down, and it says so.
  */
+
 import { decodePageToken, encodePageToken, tokenOfOthers } from '../../codec/key-query.js';
 import type {
   Coverage,
@@ -32,9 +33,11 @@ import {
 import type { EncodedKeyRange, Index, Key, KeySelection, Projection } from '../../core/model/view-types.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { isReserved } from '../../core/reserved-names.js';
+import { hasBrokenPool } from '../../core/stream/total-pools.js';
 import { asBuffer, compareBytes, NO_BYTES } from '../../lib/binary/bytes.js';
 import { similarName } from '../../lib/text/similar-name.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
+import type { ViewProblems } from '../../partition/views/view-problems.js';
 import type { ViewVersions } from '../../partition/views/view-versions.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
 import type { BuildSurvey } from './build-survey.js';
@@ -46,6 +49,7 @@ import { ViewOwners, type ViewOwnersOptions } from './view-owners.js';
 export interface KeyQueriesOptions extends ViewOwnersOptions {
   builds: Pick<BuildSurvey, 'refusal'>;
   viewVersions: ViewVersions;
+  viewProblems: ViewProblems;
   stopping: AbortSignal;
 }
 
@@ -215,7 +219,7 @@ export class KeyQueries implements CustomerQueries {
         if (after !== undefined && !isWithin(after.key, range)) throw tokenOfOthers();
         const equals = hasLists ? undefined : oneKeyOf(keys, range);
         const query = { definition, range, equals, after, limit, isDescending, patienceMs };
-        const pageOf = (part: PagePart) => this.gather(ALL_HASHES, { ...query, ...part }, context);
+        const pageOf = (part: PagePart) => this.#totals(definition, { ...query, ...part }, context);
         const searched =
           definition.kind === 'index' ? await this.#search(query, coverage, context) : undefined;
         const { rows, last } =
@@ -282,6 +286,17 @@ export class KeyQueries implements CustomerQueries {
     return this.#parts.owners.merge(pages, query);
   }
 
+  /** @throws FOLD_FAILED if the partitions' totals do not add up */
+  async #totals(projection: Derived, query: ViewQuery, context: CallContext): Promise<KeyPage> {
+    const { readFailures } = this.options.viewProblems;
+    const page = await this.gather(ALL_HASHES, query, context);
+    readFailures.delete(projection);
+    if (!hasBrokenPool(page.pools ?? [])) return page;
+    const error = partlyRebuilt(projection);
+    readFailures.set(projection, error);
+    throw error;
+  }
+
   async #search(query: ViewQuery, coverage: Coverage, context: CallContext): Promise<SearchedPage> {
     const { clock, owners } = this.#parts;
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + query.patienceMs);
@@ -316,6 +331,16 @@ function unknownElsewhere({ kind, name, version }: Derived, error: RingfoldError
 function areListItems(keys: KeySelection): boolean {
   const asked = Object.values(keys);
   return asked.some((key) => key !== undefined) && asked.every((key) => typeof key !== 'object');
+}
+
+function partlyRebuilt({ name, version }: Derived): RingfoldError {
+  const reason = 'after a split or a restore, only some partitions have dropped it and built it again';
+  return new RingfoldError(
+    'FOLD_FAILED',
+    `projection '${name}' version ${version} would miss events or count them twice: ${reason}. ` +
+      'Give the projection a version that it has never had',
+    { details: { projection: name, version, reason, hasStopped: true } },
+  );
 }
 
 function replacedBetweenPages({ kind, name }: Derived): RingfoldError {

@@ -181,7 +181,10 @@ export class ViewOwners {
   merge(pages: readonly KeyPage[], query: ViewQuery): KeyPage {
     const { definition } = query;
     if (definition?.kind !== 'projection') return mergePages(pages, query, firstRow);
-    return mergePages(pages, query, (rows) => mergeTotals(definition, rows, this.#options.clock.nowMs()));
+    const page = mergePages(pages, query, (rows) =>
+      mergeTotals(definition, rows, this.#options.clock.nowMs()),
+    );
+    return { ...page, pools: pages.flatMap(({ pools = [] }) => pools) };
   }
 
   #definitionOf(id: string): Derived {

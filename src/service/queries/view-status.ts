@@ -60,7 +60,8 @@ export class ViewStatus {
         ...problems.of(view, this.#leftOut.get(view)),
         clashes: count,
         clashingKey: example === undefined ? '' : JSON.stringify(example),
-        stoppedBy: own.find(({ stoppedBy }) => stoppedBy !== undefined)?.stoppedBy?.message ?? '',
+        stoppedBy:
+          (own.find((one) => one.stoppedBy)?.stoppedBy ?? problems.readFailures.get(view))?.message ?? '',
         isPartial: own.some(({ isPartial }) => isPartial),
       };
       const { failures, isChanged, slowestMs, stoppedBy, isPartial } = status;

@@ -6,11 +6,12 @@ import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { ViewProblems } from '../../../src/partition/views/view-problems.js';
 import { beingBuilt } from '../../../src/partition/views/view-progress.js';
 import { ViewVersions } from '../../../src/partition/views/view-versions.js';
 import type { Engine, Ownership, Peers } from '../../../src/ports/engine.js';
 import { KeyQueries } from '../../../src/service/queries/key-queries.js';
-import { anyCall } from '../../support/open-node.js';
+import { anyCall, silentLogger } from '../../support/open-node.js';
 
 const question = { index: 'email', keys: {}, limit: 10, pageToken: '', isDescending: false };
 
@@ -29,6 +30,7 @@ function find(options: { partitions: number; others: boolean; ask: Ask }) {
     clock: systemClock,
     builds: { refusal: async (view) => beingBuilt(view) },
     viewVersions: new ViewVersions(builtInModel, () => FEATURE_LEVEL),
+    viewProblems: new ViewProblems(silentLogger),
     stopping: new AbortController().signal,
     engine: { nodeId: 'n1', ownership, peers, health: { isSick: false } } as Engine,
     partitions: { partition: () => expect.unreachable('no partition is here') },

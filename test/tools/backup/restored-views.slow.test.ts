@@ -1,14 +1,19 @@
+import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { openDataDirectory } from '../../../src/adapters/data-directory/open-data-directory.js';
 import type { Client } from '../../../src/client/types.js';
 import { encodeCheckpointsChunk } from '../../../src/codec/checkpoints-chunk.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../../src/core/model/index.js';
 import { encodeKey } from '../../../src/core/model/ordered-key.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { CheckpointsChunk } from '../../../src/core/stream/checkpoints-chunk.js';
 import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
+import { dropCheckpoints } from '../../../src/partition/write/save-checkpoints.js';
 import { collect } from '../../support/collect.js';
+import { openTestNode } from '../../support/open-node.js';
 import { TestCluster } from '../../support/restoring.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -96,6 +101,19 @@ async function fillDock(client: Client): Promise<void> {
   await waitUntil(async () => (await collect(client.read('dock', ofScale))).length < 32, 'the truncation');
 }
 
+/** Leaves a stopped node's data as it is when the node has ended between two partitions' drops of a replaced view. */
+async function dropView(dataDir: string, partition: number, id: string): Promise<void> {
+  const { storage, release } = await openDataDirectory(dataDir, 1024 * 1024);
+  const node = await openTestNode({
+    openStorage: async () => storage,
+    model: builtInModel.withAggregates([scale], []),
+  });
+  await node.start({ client: 'localhost:1', control: 'localhost:2' });
+  await dropCheckpoints(node.partitions[partition]!.scope(), [id], Number.POSITIVE_INFINITY);
+  await node.close();
+  await release();
+}
+
 describe('indexes and projections after a restore', () => {
   it('give the same answers in any number of partitions, and count on', async () => {
     const source = await aSource(4);
@@ -137,6 +155,72 @@ describe('indexes and projections after a restore', () => {
     });
     expect(await target.client.find('grams', 160).toArray()).toMatchObject([{ customerId: 'dock' }]);
   });
+
+  it.each([
+    { customerId: 'dock', revision: 31, how: 'plain' },
+    { customerId: 'dock', revision: 31, how: 'scrubbed' },
+    { customerId: 'dock', revision: 31, how: 'until' },
+    { customerId: 'bay', revision: 1, how: 'plain' },
+  ])(
+    'have the keys of the retained events of $customerId, who was redacted after the backup ($how)',
+    async ({ customerId, revision, how }) => {
+      const source = await TestCluster.start({ partitions: 1, aggregates });
+      for (const id of ['bay', 'bay', 'quay']) await weigh(source.client, id, randomUUID());
+      await fillDock(source.client);
+      const first = await source.backUp();
+      const redact = ['redact', customerId, String(revision), 'parcel', '--aggregate', 'scale'];
+      expect(await source.run(redact)).toMatchObject({ exitCode: 0 });
+      const until = new Date();
+      await waitUntil(() => Date.now() > until.getTime());
+      const later = join(dirname(first), 'later');
+      expect(await source.run(['backup', later, '--since', first])).toMatchObject({ exitCode: 0 });
+      if (how === 'scrubbed') {
+        const scrub = await source.run(['backup', 'scrub', dirname(first), '--removed-before', '0s']);
+        expect(scrub.exitCode, scrub.stderr).toBe(0);
+      }
+      const target = await TestCluster.start({ partitions: 2, aggregates });
+      await (how === 'until' ? target.restore(later, '--until', until.toISOString()) : target.restore(first));
+
+      const retained = await collect(source.client.read('dock', ofScale));
+      const isLost = (entry: string) =>
+        customerId === 'dock' && Number(/^d(\d+) dock/.exec(entry)?.[1]) < retained[0]!.revision;
+      const expected = await answers(source.client);
+      const parcels = expected.parcels.filter((entry) => !isLost(entry));
+      expect(await answers(target.client)).toEqual({ ...expected, parcels });
+      const { stdout } = await target.run(['status']);
+      expect(stdout.match(/'[\w-]+' version 1 is partial/g)).toEqual(
+        customerId === 'dock' ? ["'parcel' version 1 is partial"] : null,
+      );
+    },
+  );
+
+  it.each([0, 1])(
+    'never give a wrong total after only partition %i of a restored cluster has dropped it',
+    async (partition) => {
+      const options = { partitions: 2, aggregates: [scale, byWeight()] };
+      const source = await TestCluster.start({ ...options, partitions: 1 });
+      for (let at = 0; at < 12; at++) await weigh(source.client, `s${at}`, 'p');
+      expect(await source.client.for('by-weight').get(5)).toBe(12);
+      const stored = { ...options, ephemeral: false, dataDir: await temporaryDirectory() };
+      const restored = await TestCluster.start(stored);
+      await restored.restore(await source.backUp());
+      expect(await restored.client.for('by-weight').get(5)).toBe(12);
+      await restored.destroy();
+      await dropView(stored.dataDir, partition, 'projection/by-weight/1');
+
+      const without = await TestCluster.start({ ...stored, aggregates: [scale] });
+      const dropped = await without.backUp();
+      await without.destroy();
+      const again = await TestCluster.start(stored);
+      await expect.soft(again.client.for('by-weight').get(5)).rejects.toMatchObject({ code: 'FOLD_FAILED' });
+      for (const directory of [dropped, await again.backUp()]) {
+        const target = await TestCluster.start(options);
+        const notes = await target.restore(directory);
+        expect(await target.client.for('by-weight').get(5)).toBe(12);
+        expect(notes).toMatch(/only some partitions.*It is rebuilt/);
+      }
+    },
+  );
 
   it('count once what was not counted at the moment of the backup', async () => {
     const source = await TestCluster.start({ partitions: 3, aggregates, deriveIntervalMs: 60_000 });

@@ -8,6 +8,7 @@ import {
 } from '../../../codec/derived-rows.js';
 import { decodeCustomerRecord } from '../../../codec/rows.js';
 import { customerHash } from '../../../core/hash.js';
+import type { KeyRange } from '../../../core/key-range.js';
 import { decodeKey } from '../../../core/model/ordered-key.js';
 import { SEGMENTS_CHECKPOINT_ID } from '../../../core/model/segment-events.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../../core/stream/checkpoints.js';
@@ -132,8 +133,13 @@ export async function restartSegments(recovery: Recovery, keys: SlotKeys): Promi
  * Empties the totals that customers share, so that the partition counts its own customers again. A split or a restore
  * leaves a customer's share in another partition, so if only one of them counted again, events would be missing or count
  * twice.
+ * @param firstRange the partition's range, if the feature level allows checkpoints to record it
  */
-export async function restartSharedTotals(recovery: Recovery, keys: SlotKeys): Promise<void> {
+export async function restartSharedTotals(
+  recovery: Recovery,
+  keys: SlotKeys,
+  firstRange: KeyRange | undefined,
+): Promise<void> {
   const { value: all = NO_CHECKPOINTS } = await recovery.read(keys.checkpoints(), decodeCheckpoints);
   const shared = all.keepers.filter(hasSharedTotals);
   if (shared.length === 0) return;
@@ -145,6 +151,7 @@ export async function restartSharedTotals(recovery: Recovery, keys: SlotKeys): P
   // removals have recorded as counted.
   const restarted = shared.map((record, at) => ({
     ...record,
+    ...(firstRange && { firstRange }),
     number: all.nextNumber + at,
     counter: record.counter + SAVES_SKIPPED,
     cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),

@@ -18,6 +18,8 @@
 import { decodeReplicaState, encodeEntryRow, encodeReplicaState } from '../../../codec/replica-rows.js';
 import { decodeApplied, encodeFounding, type Founding } from '../../../codec/rows.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import { equalKeyRanges, type KeyRange } from '../../../core/key-range.js';
 import type { RecoveredPartition, RecoveryReport } from '../../../core/recovery-report.js';
 import { shortId } from '../../../core/short-id.js';
 import { markOf } from '../../../core/stream/term-marks.js';
@@ -26,7 +28,7 @@ import { uuidText } from '../../../lib/uuid/uuid.js';
 import { FOUNDING_KEY, SlotKeys } from '../../../partition/rows/keys.js';
 import type { Random } from '../../../ports/random.js';
 import type { SalvagedLog } from '../../../ports/recoverable-storage.js';
-import { CLUSTER_GROUP } from '../group-ids.js';
+import { CLUSTER_GROUP, partitionOf } from '../group-ids.js';
 import { restartSegments, restartSharedTotals } from './checkpoint-recovery.js';
 import { finishedRestoreOf, restorationOf } from './detect-finished-restore.js';
 import { PartitionRecovery } from './partition-recovery.js';
@@ -71,7 +73,7 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   const restore = await finishedRestoreOf(recovery, layout);
   const partitions: RecoveredPartition[] = [];
   // The partitions whose totals may include each other's customers.
-  const mixed: { slot: number; isRepaired: boolean }[] = [];
+  const mixed: { slot: number; range: KeyRange; isRepaired: boolean }[] = [];
   for (const replica of layout.replicas) {
     const { group, place } = replica;
     if (group === CLUSTER_GROUP) continue;
@@ -85,11 +87,17 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
     const result = await partition.run(isUnsure, markOf(options.random.uuid()));
     partitions.push(result);
     if (range !== undefined || restored === 'wholly')
-      mixed.push({ slot: replica.slot, isRepaired: isUnsure || result.state !== 'healthy' });
+      mixed.push({
+        slot: replica.slot,
+        range: range ?? equalKeyRanges(layout.foundedCount)[partitionOf(group)]!,
+        isRepaired: isUnsure || result.state !== 'healthy',
+      });
   }
+  const recordsRanges = (layout.record?.featureLevel ?? FEATURE_LEVEL) >= FEATURE_LEVELS.totalPools;
   if (mixed.some(({ isRepaired }) => isRepaired))
-    for (const { slot, isRepaired } of mixed)
-      if (!isRepaired) await restartSharedTotals(recovery, new SlotKeys(slot));
+    for (const { slot, range, isRepaired } of mixed)
+      if (!isRepaired)
+        await restartSharedTotals(recovery, new SlotKeys(slot), recordsRanges ? range : undefined);
   await recovery.flush();
   if (Object.keys(log.lost).length > 0)
     for (const { group, slot } of layout.replicas)

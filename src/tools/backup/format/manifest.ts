@@ -239,3 +239,13 @@ export function nextPartFile({ start, file }: BackupPart): string {
 export function isScrubbed({ manifest }: Backup): boolean {
   return manifest.parts.some(({ start, file }) => file !== partFile(start));
 }
+
+/** The last backup of a chain that has nothing from after this time. */
+export function lastBackupUntil(
+  chain: readonly Backup[],
+  untilMs = Number.POSITIVE_INFINITY,
+): Backup | undefined {
+  return chain.findLast(({ manifest }) =>
+    manifest.parts.every(({ takenAt }) => Date.parse(takenAt) <= untilMs),
+  );
+}

@@ -14,6 +14,7 @@ export async function indexRemovals(customers: RemovedCustomers, spill: SpillSto
   const filter = new Uint8Array(2 ** (32 - FILTER_SHIFT) / 8);
   const byteOf = (hash: number) => hash >>> (FILTER_SHIFT + 3);
   const bitOf = (hash: number) => 1 << ((hash >>> FILTER_SHIFT) & 7);
+  const redactedHashes = new Map<string, number[]>();
   let page: RemovedCustomer[] = [];
   const endPage = async () => {
     pages.push({ lastHash: page.at(-1)!.hash, customers: await spill.keep(page) });
@@ -23,6 +24,11 @@ export async function indexRemovals(customers: RemovedCustomers, spill: SpillSto
     if (page.length >= PAGE_CUSTOMERS && page.at(-1)!.hash !== customer.hash) await endPage();
     page.push(customer);
     filter[byteOf(customer.hash)]! |= bitOf(customer.hash);
+    for (const { aggregateType } of customer.redactions ?? []) {
+      const hashes = redactedHashes.get(aggregateType) ?? [];
+      if (hashes.at(-1) !== customer.hash) hashes.push(customer.hash);
+      redactedHashes.set(aggregateType, hashes);
+    }
   }
   if (page.length > 0) await endPage();
 
@@ -36,7 +42,7 @@ export async function indexRemovals(customers: RemovedCustomers, spill: SpillSto
     for await (const customer of pages[low]!.customers) if (customer.digest === digest) return customer;
     return undefined;
   };
-  return (customerId, aggregateType, isOfIndex = false) => {
+  const isRemoved: IsRemoved = (customerId, aggregateType, isOfIndex = false) => {
     const hash = customerHash('', customerId);
     if ((filter[byteOf(hash)]! & bitOf(hash)) === 0) return false;
     return find(hash, customerDigest(customerId)).then(
@@ -47,4 +53,5 @@ export async function indexRemovals(customers: RemovedCustomers, spill: SpillSto
           found.streams.some(({ aggregate }) => aggregate === aggregateType)),
     );
   };
+  return Object.assign(isRemoved, { redactedHashes });
 }

@@ -6,7 +6,7 @@ import { counted } from '../../../lib/text/printable.js';
 import { momentText } from '../../../lib/time/moment.js';
 import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import { list, parentOf } from '../files/files.js';
-import { type Backup, isPartFile, isScrubbed } from '../format/manifest.js';
+import { type Backup, isPartFile, isScrubbed, lastBackupUntil } from '../format/manifest.js';
 import { faultOf } from '../repository/check-chain.js';
 import { Lineage } from '../repository/cluster-lineage.js';
 import { momentOf, repositoryOf } from '../repository/repository.js';
@@ -23,6 +23,7 @@ import {
   type RemovedCustomer,
   type RemovedCustomers,
   removedCustomersOf,
+  select,
   union,
   without,
 } from './removal.js';
@@ -39,8 +40,8 @@ export interface RemovalsRequest {
   /** The path given with `--removals`. */
   file?: string | undefined;
   ignoreLedger?: boolean | undefined;
-  /** Whether `--until` is given. It may cut off suppressions and opt-outs in the backup, which must then be added again. */
-  hasUntil?: boolean;
+  /** The time of `--until`. It may cut off suppressions and opt-outs in the backup, which must then be added again. */
+  untilMs?: number | undefined;
   /** The backup came through a pipe, so it has no repository. */
   isStreamed?: boolean | undefined;
   signal: AbortSignal;
@@ -91,7 +92,7 @@ export async function removalsToApply(request: RemovalsRequest): Promise<Removal
 }
 
 async function gather(
-  { file: path, ignoreLedger = false, isStreamed = false, hasUntil = false }: RemovalsRequest,
+  { file: path, ignoreLedger = false, isStreamed = false, untilMs }: RemovalsRequest,
   context: Context,
 ): Promise<Pick<RemovalsToApply, 'read' | 'isRemoved' | 'digest' | 'suppressions' | 'listedAccess'>> {
   const { chain, spill, signal, lines } = context;
@@ -101,7 +102,7 @@ async function gather(
   const none = await spill.keep<RemovedCustomer>([]);
   const recorded = isStreamed ? none : await recordedFor(context, ignoreLedger);
   const later = await spill.keep(newerThan(chain.at(-1)!, recorded));
-  const ofChain = hasUntil ? await removalsInChain(chain, spill, signal) : undefined;
+  const ofChain = untilMs === undefined ? undefined : await removalsInChain(chain, spill, signal);
   const ofRepository = ignoreLedger ? withoutOptOuts(ofChain ?? none) : union(ofChain ?? none, recorded);
   // The removals are left out last, because a redaction on either side applies to the opt-outs of both.
   const ofList = union(listed, file?.suppressions() ?? none);
@@ -110,8 +111,13 @@ async function gather(
   if (ignoreLedger)
     lines.push(await broughtBackText(chain, await spill.keep(without(later, listed)), signal));
   const applied = ignoreLedger ? none : later;
-  if (file === undefined && applied.isEmpty)
-    return { read: undefined, isRemoved: () => false, digest: null, suppressions, listedAccess: undefined };
+  // With `--until`, the keys of indexes come from an earlier backup, which lacks the chain's later redactions.
+  const ofViews = ofChain && lastBackupUntil(chain, untilMs);
+  const redacted = ofViews ? select(newerThan(ofViews, ofChain), (one) => 'replacements' in one) : none;
+  if (file === undefined && applied.isEmpty) {
+    const isRemoved = await indexRemovals(redacted, spill);
+    return { read: undefined, isRemoved, digest: null, suppressions, listedAccess: undefined };
+  }
 
   const known = ofChain ?? (await removalsInChain(chain, spill, signal));
   if (file !== undefined && file.clusterId === undefined)
@@ -133,7 +139,7 @@ async function gather(
   return {
     read: () =>
       file === undefined ? historiesOfRemoved(applied) : byHash(file.read(), historiesOfRemoved(applied)),
-    isRemoved: await indexRemovals(without(union(applied, listed), known), spill),
+    isRemoved: await indexRemovals(union(redacted, without(union(applied, listed), known)), spill),
     digest: digest.digest('hex'),
     suppressions,
     listedAccess: file?.access,
@@ -175,7 +181,7 @@ export async function removalNote(
 
 /** Returns the redactions and opt-outs of a customer that the repository knows. `restore --customer` keeps them. */
 export function laterChanges(
-  { chain, ignoreLedger, hasUntil, isStreamed, signal }: RemovalsRequest,
+  { chain, ignoreLedger, untilMs, isStreamed, signal }: RemovalsRequest,
   customerId: string,
 ): Promise<{ redactions: readonly Redaction[]; optOuts: readonly OptOut[] }> {
   return withSpillStore(async (spill) => {
@@ -183,7 +189,7 @@ export function laterChanges(
     const recorded = isStreamed ? none : await recordedFor({ chain, spill, signal, lines: [] }, true);
     const { redactions = [] } = (await customerIn(newerThan(chain.at(-1)!, recorded), customerId)) ?? {};
     if (ignoreLedger) return { redactions, optOuts: [] };
-    const ofChain = hasUntil ? await removalsInChain(chain, spill, signal) : none;
+    const ofChain = untilMs === undefined ? none : await removalsInChain(chain, spill, signal);
     const { optOuts = [] } = (await customerIn(union(ofChain, recorded), customerId)) ?? {};
     return { redactions, optOuts };
   });

@@ -21,7 +21,7 @@ import {
   customerOfTotal,
   type IsRemoved,
 } from '../../../partition/backup/scrub-checkpoints.js';
-import type { Backup, BackupPart } from '../format/manifest.js';
+import { type Backup, type BackupPart, lastBackupUntil } from '../format/manifest.js';
 import { readCheckpoints } from '../format/read-part.js';
 
 export interface CheckpointsRestoreOptions {
@@ -73,11 +73,9 @@ export class CheckpointsRestore {
 
   /** Reads what the backup lists, and writes nothing. @throws STORAGE_DAMAGED */
   static async prepare(options: CheckpointsRestoreOptions): Promise<CheckpointsRestore> {
-    const { chain, untilMs = Number.POSITIVE_INFINITY, isRemoved } = options;
+    const { chain, untilMs, isRemoved } = options;
     const newest = chain.at(-1)!;
-    const before = chain.findLast(({ manifest }) =>
-      manifest.parts.every(({ takenAt }) => Date.parse(takenAt) <= untilMs),
-    );
+    const before = lastBackupUntil(chain, untilMs);
     const sections = await sectionsOf(newest, isRemoved);
     if (before === newest) return new CheckpointsRestore(sections, undefined, options);
     return new CheckpointsRestore(
@@ -150,6 +148,8 @@ export class CheckpointsRestore {
         return `This cluster's model has no ${view}, so it cannot be read. Its data is restored: to use it, restart the nodes with the right --model.`;
       case 'notTurnedBack':
         return `The ${view} cannot be turned back, and no backup before --until has it. It ${rebuilt}.`;
+      case 'partlyDropped':
+        return `In the backup, only some partitions have the totals of the ${view}. It ${rebuilt}.`;
       case 'fromEarlier': {
         const time = new Date(this.earlier![0]!.takenAtMs).toISOString();
         return `The ${view} cannot be turned back. It comes from the backup of ${time}, and counts the restored events since then.`;

@@ -85,7 +85,7 @@ export async function restoreCluster(
     file,
     ignoreLedger,
     isStreamed,
-    hasUntil: until !== undefined,
+    untilMs,
     signal: session.stopped,
   });
   const spill = new SpillStore();
