@@ -92,7 +92,8 @@ export class ViewsJob implements Job {
     });
     for (;;) {
       while (!(await deriver.count())) await scope.nextSlice();
-      backlog.reset();
+      // A backlog that has arrived during the round must not wait for the next one.
+      if (!deriver.hasBacklog) backlog.reset();
       await scope.nextRound(environment.deriveIntervalMs, backlog);
     }
   }
