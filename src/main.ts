@@ -9,10 +9,13 @@ import { SOFTWARE_VERSION } from './wiring/software-version.js';
 
 /** Time for pending output to be written. */
 const END_MS_MAX = 500;
-/** V8 accepts all these spellings. Node.js refuses the flag in NODE_OPTIONS. */
-const HEAP_GROWTH_FLAG = /^--?heap[-_]growing[-_]percent=/;
 
 const launchNode = processLauncher(fileURLToPath(import.meta.url));
+
+/** V8 accepts several spellings of a flag. Node.js refuses these flags in NODE_OPTIONS. */
+function nameOfFlag(flag: string): string {
+  return flag.replaceAll('_', '-').replace(/^--?(no-?)?|=.*/g, '');
+}
 
 async function loopGuards() {
   const guards = await import('./wiring/loop-guards.js');
@@ -42,9 +45,9 @@ process.exitCode = await runCommandLine(
     },
     loadSegmentCheck: async () => (await import('./features/segments/model-compatibility.js')).failureUnder,
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
-    setHeapGrowth: (percent) => {
-      if (process.execArgv.some((flag) => HEAP_GROWTH_FLAG.test(flag))) return;
-      process.getBuiltinModule('node:v8').setFlagsFromString(`--heap-growing-percent=${percent}`);
+    setV8Flag: (flag) => {
+      if (process.execArgv.map(nameOfFlag).includes(nameOfFlag(flag))) return;
+      process.getBuiltinModule('node:v8').setFlagsFromString(flag);
     },
     recover: async (options) => (await import('./wiring/recovery.js')).recover(options),
     postgresSchema: async (name, isForCitus) =>

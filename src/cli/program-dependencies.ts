@@ -29,11 +29,8 @@ export interface ProgramParts {
   loadSegmentCheck(): Promise<SegmentCheck>;
   /** Lowers this process's priority, in favour of a node on the same machine. */
   lowerPriority(): void;
-  /**
-   * Sets how far the heap may outgrow its live data before a full collection, unless the operator has set that with
-   * V8's flag. By default, V8 chooses 10 to 300 %.
-   */
-  setHeapGrowth(percent: number): void;
+  /** Sets a flag of V8, unless the operator has given it a value. */
+  setV8Flag(flag: string): void;
   recover: Recover;
   /** The SQL that creates the schema with this name. */
   postgresSchema(name: string, isForCitus: boolean): Promise<string>;

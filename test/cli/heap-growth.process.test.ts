@@ -11,8 +11,10 @@ const REPORT_FLAGS = `data:text/javascript,
 
 it.each([
   { flags: [], result: 'changed' },
-  { flags: ['--heap-growing-percent=30'], result: 'kept' },
-  { flags: ['--heap_growing_percent=30'], result: 'kept' },
+  { flags: ['--heap-growing-percent=30'], result: 'changed' },
+  { flags: ['--allocation-site-pretenuring'], result: 'changed' },
+  { flags: ['--heap-growing-percent=30', '--allocation-site-pretenuring'], result: 'kept' },
+  { flags: ['--heap_growing_percent=30', '--allocation_site_pretenuring'], result: 'kept' },
 ])('the flags of V8 are $result by a node that starts with $flags', async ({ flags, result }) => {
   // The start ends at the missing model, after it has set up the heap.
   const start = ['start', '--ephemeral', '--model', join(await temporaryDirectory(), 'missing.mjs')];

@@ -92,7 +92,7 @@ export async function run(
     loadSegmentCheck: async () =>
       (await import('../../src/features/segments/model-compatibility.js')).failureUnder,
     lowerPriority: () => {},
-    setHeapGrowth: () => {},
+    setV8Flag: () => {},
     postgresSchema: async (name, isForCitus) => schemaScript(name, isForCitus),
     recover: options.recover ?? (() => Promise.reject(new Error('not in this test'))),
     launchNode: options.launchNode ?? (() => Promise.reject(new Error('not in this test'))),

@@ -65,7 +65,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     )
     .addHelpText('after', EXAMPLES);
   setAction<ImportOptions, [string]>(command, parts, async (session, options, file) => {
-    parts.setHeapGrowth(HEAP_GROWTH_PERCENT);
+    parts.setV8Flag(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
     // Loaded lazily, because other commands do not need the file readers.
     const { importAndPrint } = await import('../output/print-import.js');
     return await importAndPrint(session, options, file);

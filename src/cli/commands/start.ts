@@ -25,11 +25,19 @@ import { setAction } from '../session.js';
 const SMALL_HEAP_BYTES_MAX = 400 * 1024 * 1024;
 
 /**
+ * How far the heap may outgrow its live data before a full collection. By itself, V8 chooses 10 to 300 %.
+ *
  * V8 counts the short-lived buffers of answers as growth. With its own choice, a node that mostly answers lookups can run
  * a full collection after every few thousand of them, which doubles their cost. At 100, appends cost more. But a
  * container of 512 MiB has no room for that much garbage beside the buffers and caches of a large store.
  */
 const HEAP_GROWTH_PERCENT = percentOfHeap(100) < SMALL_HEAP_BYTES_MAX ? 50 : 200;
+
+/**
+ * V8 allocates in the old generation wherever earlier objects have lived long. But the same code decodes rows for caches
+ * and for single lookups. In about half of all starts, uncached lookups then cost 1.5 times as much.
+ */
+const NO_PRETENURING = '--no-allocation-site-pretenuring';
 
 export function addStartCommand(program: Command, parts: ProgramParts): void {
   const command = program
@@ -113,7 +121,7 @@ async function start(
 async function serve(
   session: Session,
   { watch, ...flags }: Readonly<Record<string, unknown>>,
-  { startNode, startWatchedNode, areFree, setHeapGrowth }: ProgramParts,
+  { startNode, startWatchedNode, areFree, setV8Flag }: ProgramParts,
   stopped: AbortSignal,
 ): Promise<ExitCode> {
   const { settings, terminal, out } = session;
@@ -121,7 +129,8 @@ async function serve(
   refuseFlagOfOtherEngine(config, flags);
   if (watch === true && config.model.length === 0)
     throw new RingfoldError('INVALID_CONFIGURATION', '--watch needs a file to watch: add --model FILE');
-  setHeapGrowth(HEAP_GROWTH_PERCENT);
+  setV8Flag(`--heap-growing-percent=${HEAP_GROWTH_PERCENT}`);
+  setV8Flag(NO_PRETENURING);
   const watched = watch === true ? await startWatchedNode(config) : undefined;
   const node = watched?.node ?? (await startNode(config));
   const announce = async () => {
