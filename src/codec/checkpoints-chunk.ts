@@ -1,5 +1,4 @@
 /** Views and consumers in a backup ↔ bytes: proto/ringfold/internal/keepers.proto. Decoding throws on other bytes. */
-
 import type { CheckpointsChunk } from '../core/stream/checkpoints-chunk.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import { decodeCursor, encodeCursor } from './checkpoint.js';

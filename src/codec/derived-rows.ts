@@ -1,5 +1,4 @@
 /** Rows of indexes and projections ↔ bytes: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes. */
-
 import type { Checkpoints, Posting, Total } from '../core/stream/checkpoints.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';
 import { ringfold } from './generated/messages.js';

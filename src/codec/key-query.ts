@@ -1,5 +1,4 @@
 /** Key queries between nodes, and page tokens ↔ bytes: proto/ringfold/internal/query.proto. */
-
 import { RingfoldError } from '../core/errors.js';
 import type { KeyPage, KeyPlace, KeyQuery, RunMatches } from '../core/key-pages.js';
 import { NO_BYTES } from '../lib/binary/bytes.js';

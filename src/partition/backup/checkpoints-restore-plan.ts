@@ -1,5 +1,4 @@
 /** Decides what a restore makes of the views and consumers that the parts of a backup list. */
-
 import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { joinFilters } from '../../core/consumer-filter.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';

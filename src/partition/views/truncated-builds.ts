@@ -5,7 +5,6 @@
  *
  * An import marks the views that have checkpoints. So a check counts only if the view's checkpoint came before it.
  */
-
 import { decodeCursor } from '../../codec/checkpoint.js';
 import { decodeCommit } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';

@@ -5,7 +5,6 @@
  *
  * Only `findReachable`, which is no public call, omits partitions that are down, and it says so.
  */
-
 import { decodePageToken, encodePageToken, tokenOfOthers } from '../../codec/key-query.js';
 import type {
   Coverage,
