@@ -6,17 +6,21 @@ import { MemoryCluster } from './memory-cluster.js';
 
 type Options = Parameters<typeof MemoryCluster.start>[0];
 
-/** Starts a cluster that waits for `ringfold upgrade`. A store that has partitions already founds such a cluster. */
-export async function clusterAtPreviousLevel(
-  partitionCount: number,
-  options: Options,
-): Promise<MemoryCluster> {
-  const first = new MemoryStore();
-  const { storage } = await CheckedStorage.open(first, { unmergedSizeBytesMax: 1024 });
+/** A store that has partitions already founds a cluster that waits for `ringfold upgrade`. */
+export async function storeAtPreviousLevel(partitionCount: number): Promise<MemoryStore> {
+  const store = new MemoryStore();
+  const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 });
   const batch = storage.batch();
   batch.put(FOUNDING_KEY, encodeFounding({ clusterId: 'c', nodeId: 'n', partitionCount, foundedAtMs: 1 }));
   await storage.commit(batch);
   await storage.close();
-  const stores = [first];
+  return store;
+}
+
+export async function clusterAtPreviousLevel(
+  partitionCount: number,
+  options: Options,
+): Promise<MemoryCluster> {
+  const stores = [await storeAtPreviousLevel(partitionCount)];
   return await MemoryCluster.start({ ...options, makeStore: () => stores.pop() ?? new MemoryStore() });
 }

@@ -14,6 +14,7 @@ import type { Lookups } from '../read/lookup.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
 import { ExpiredSweep } from './expired-sweep.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
+import { whyNotRebuilt } from './replaced-totals.js';
 import { compactedTotals, type KeyLifetime } from './stale-rows.js';
 import type { Stop } from './stop.js';
 import { TruncatedBuilds } from './truncated-builds.js';
@@ -141,7 +142,7 @@ export class Deriver implements EagerViews {
   faultsOf(view: Derived): { stoppedBy: RingfoldError | undefined; isPartial: boolean } {
     const record = this.scope.checkpoints().keepers.find(({ id }) => id === idOf(view));
     return {
-      stoppedBy: this.#stops.failureOf(view),
+      stoppedBy: this.#stopOf(view),
       isPartial: record !== undefined && isPartial(record) && needsAllEvents(view),
     };
   }
@@ -352,7 +353,11 @@ export class Deriver implements EagerViews {
   }
 
   #failureOf(view: Derived): RingfoldError | undefined {
-    return this.sources.failureOf(view) ?? this.#stops.failureOf(view);
+    return this.sources.failureOf(view) ?? this.#stopOf(view);
+  }
+
+  #stopOf(view: Derived): RingfoldError | undefined {
+    return this.#stops.failureOf(view) ?? whyNotRebuilt(this.scope, view, this.environment.viewVersions);
   }
 
   #reviewStops(): Promise<void> {

@@ -6,6 +6,7 @@ import type { Projection } from '../../../src/core/model/view-types.js';
 import { dropCheckpoints } from '../../../src/partition/write/save-checkpoints.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
+import { storeAtPreviousLevel } from '../../support/previous-level.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
 import { totalsAt } from '../../support/wishlist-models.js';
@@ -39,8 +40,8 @@ async function restart(...views: Projection[]): Promise<void> {
   await start(...views);
 }
 
-async function countAndSplit(view: Projection): Promise<void> {
-  store = new MemoryStore();
+async function countAndSplit(view: Projection, first = new MemoryStore()): Promise<void> {
+  store = first;
   await start(view);
   for (const id of CUSTOMERS)
     await node.store.append(anAppend(id, [anEvent('tagged', { tag: 'a' })]), anyCall);
@@ -81,5 +82,21 @@ test.each([0, 1])('abandoned totals fail until the other half than %i has droppe
   await restart();
   await dropIn(1 - half);
   await restart(view);
+  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
+});
+
+test.each([0, 1])('before the upgrade, half %i of a split does not rebuild replaced totals', async (half) => {
+  await countAndSplit(count(1), await storeAtPreviousLevel(1));
+  await restart(count(1), count(2));
+  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
+  await dropIn(half);
+
+  await restart(count(1));
+  await expect(totalsAt(node, 'count')).rejects.toMatchObject(REFUSED);
+  expect((await node.admin.describeNode(anyCall)).derived).toMatchObject([{ stoppedBy: REFUSED.message }]);
+  await restart();
+  await dropIn(1 - half);
+  await restart(count(1));
+  await node.admin.upgrade({ checkOnly: false }, anyCall);
   expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
 });
