@@ -26,6 +26,7 @@ export type NodeEnvironment = Omit<
   | 'onDamage'
   | 'sharedJobs'
   | 'hasSplitLeftovers'
+  | 'foundedRangeAt'
 >;
 
 /** A session token names a partition's log. A partition that starts anew gets another generation. */
@@ -132,6 +133,7 @@ export class LocalPartitions {
       logErasure,
       logger: this.logger,
       sharedJobs: this.sharedJobs,
+      foundedRangeAt: (hash) => this.map.foundedRange(this.map.foundedNumberOf(hash))!,
       hasSplitLeftovers: (range) => this.#hasSplitLeftovers(range),
       sessionToken: (range, position) => this.sessionToken(range, position),
       onDamage: (_, error) => {

@@ -48,6 +48,8 @@ export interface CopyEnvironment {
   feedStepEventsMax?: number;
   /** The last restore that this node knows to be finished. */
   finishedRestoreId: () => string | undefined;
+  /** The range of the partition that had this hash when the cluster was founded. */
+  foundedRangeAt: (hash: number) => KeyRange;
   /** A row of the partition is damaged, and the copy has stopped serving. */
   onDamage: (partition: number, error: RingfoldError) => void;
 }
@@ -112,6 +114,11 @@ export class PartitionCopy implements RowReader {
   get log(): PartitionLog<LogEntry, Outcome> {
     assert(this.attachedLog !== undefined, 'a partition has a log before it is used');
     return this.attachedLog;
+  }
+
+  /** The range of the founded partition that this one is, or was split off from. */
+  get ancestorRange(): KeyRange {
+    return this.environment.foundedRangeAt(this.keys.range.start);
   }
 
   countRead(): void {

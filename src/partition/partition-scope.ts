@@ -270,6 +270,10 @@ export class PartitionScope implements RowReader {
     return this.copy.restoration.restoredAtIndex;
   }
 
+  get ancestorRange(): KeyRange {
+    return this.copy.ancestorRange;
+  }
+
   /** The index of the last published redaction. Data that was read before it must not be cached. */
   get lastRedactionIndex(): number {
     return this.copy.lastRedactionIndex;

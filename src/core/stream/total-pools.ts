@@ -10,16 +10,19 @@ import { isSameRange, type KeyRange } from '../key-range.js';
 import type { CheckpointRecord } from './checkpoints.js';
 import { hasSharedTotals } from './checkpoints-chunk.js';
 
-/** Restored totals, and those from before feature level 12, may have the shares of any customers. */
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
 
-/** Undefined if the view's rows depend on no other partition. */
+/**
+ * Undefined if the view's rows depend on no other partition. Restored totals, and those from before feature level 12,
+ * have no first range. A restore mixes the shares of all customers, but a split only those of one founded partition.
+ */
 export function poolOf(
   record: CheckpointRecord,
-  { wasSplit, restoredAtIndex }: { wasSplit: boolean; restoredAtIndex: number },
+  partition: { wasSplit: boolean; restoredAtIndex: number; ancestorRange: KeyRange },
 ): KeyRange | undefined {
-  const isPooled = hasSharedTotals(record) && (wasSplit || restoredAtIndex > 0);
-  return isPooled ? (record.firstRange ?? ALL_HASHES) : undefined;
+  if (!hasSharedTotals(record)) return undefined;
+  if (partition.restoredAtIndex > 0) return record.firstRange ?? ALL_HASHES;
+  return partition.wasSplit ? (record.firstRange ?? partition.ancestorRange) : undefined;
 }
 
 /** Whether some partitions have left a pool, and others have not. */

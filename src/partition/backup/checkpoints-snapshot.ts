@@ -28,6 +28,7 @@ export interface CheckpointsSnapshotOptions {
   keys: SlotKeys;
   /** The partition's range at the moment. */
   range: KeyRange;
+  ancestorRange: KeyRange;
   restoration: { restoredAtIndex: number; indexBase: number };
   /** Returns true only if the snapshot has no commit after this index. That spares the restored cluster a scan. */
   isQuietAfter?: (index: number) => boolean;
@@ -139,7 +140,7 @@ function portable(
   record: CheckpointRecord,
   options: CheckpointsSnapshotOptions,
 ): Omit<BackedUpCheckpoint, 'hasRows'> {
-  const { storage, keys, range, isQuietAfter } = options;
+  const { storage, keys, range, ancestorRange, isQuietAfter } = options;
   const { restoredAtIndex, indexBase } = options.restoration;
   const { id, aggregateType, isByCustomer } = record;
   const own = decodeCursor(record.cursor);
@@ -155,7 +156,8 @@ function portable(
   const cursor = withoutCustomers(inherited, new Set(gone));
   const fingerprint = consumerOf(record) === undefined ? record.fingerprint : portableSettings(record, own);
   const build = { number: record.number, ...(record.isRestored && { isRestored: true }) };
-  const pool = poolOf(record, { wasSplit: storage.getSync(keys.rangeRow()) !== undefined, restoredAtIndex });
+  const wasSplit = storage.getSync(keys.rangeRow()) !== undefined;
+  const pool = poolOf(record, { wasSplit, restoredAtIndex, ancestorRange });
   const shared = hasSharedTotals(record) && { build, ...(pool && { pool }) };
   return { id, aggregateType, isByCustomer, fingerprint, cursor, ...shared };
 }

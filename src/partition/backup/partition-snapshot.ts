@@ -42,7 +42,7 @@ export class PartitionSnapshot {
   private isClosed = false;
 
   constructor(partition: Partition) {
-    const { keys, storage, clock } = partition.copy;
+    const { keys, storage, clock, ancestorRange } = partition.copy;
     this.partition = partition;
     const applied = storage.getSync(keys.applied());
     const index = applied === undefined ? 0 : decodeApplied(applied).index;
@@ -60,6 +60,7 @@ export class PartitionSnapshot {
       storage,
       keys,
       range: { start, end },
+      ancestorRange,
       restoration,
       isQuietAfter,
     });

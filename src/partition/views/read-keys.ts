@@ -132,7 +132,8 @@ export async function readTotals(
 ): Promise<KeyPage> {
   const { number, isByCustomer } = record;
   const wasSplit = scope.get(scope.keys.rangeRow()) !== undefined;
-  const pool = poolOf(record, { wasSplit, restoredAtIndex: scope.restoredAtIndex });
+  const { restoredAtIndex, ancestorRange } = scope;
+  const pool = poolOf(record, { wasSplit, restoredAtIndex, ancestorRange });
   const isHere = ({ key }: KeyRow) =>
     !isByCustomer || scope.keys.has(customerHash('', String(decodeKey(key).key)));
   return { ...(await collect(totals(scope, number, query), query, isHere)), ...(pool && { pools: [pool] }) };

@@ -100,3 +100,20 @@ test.each([0, 1])('before the upgrade, half %i of a split does not rebuild repla
   await node.admin.upgrade({ checkOnly: false }, anyCall);
   expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
 });
+
+test('totals from before and after the upgrade add up when their partitions are split', async () => {
+  store = await storeAtPreviousLevel(2);
+  await start(count(1));
+  for (const id of CUSTOMERS)
+    await node.store.append(anAppend(id, [anEvent('tagged', { tag: 'a' })]), anyCall);
+  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
+  await node.admin.upgrade({ checkOnly: false }, anyCall);
+  // A recovery drops the views of a damaged partition in the same way.
+  await dropIn(1);
+  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
+  for (const [partition, { start }] of node.record!.partitions.entries()) {
+    await node.admin.splitPartition({ partition, atHash: start + 2 ** 30 });
+    await waitUntil(() => node.record!.splits.length === 0, 'the split is done');
+  }
+  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
+});

@@ -328,6 +328,7 @@ async function replicaOf(
     served: { reads: 0, writes: 0 },
     logErasure: { dropApplied: async () => true },
     finishedRestoreId: () => undefined,
+    foundedRangeAt: () => ({ start: 0, end: HASH_SPACE_SIZE }),
     onDamage: () => undefined,
   });
   const { keys } = copy;
