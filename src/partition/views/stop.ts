@@ -21,7 +21,7 @@ export function stoppedAtEvent(
   return new RingfoldError(
     'FOLD_FAILED',
     `projection '${name}' version ${version} has stopped at revision ${revision} of customer '${customerId}', event ` +
-      `'${type}': ${reason}. Correct the model and raise the projection's version, or redact or remove the event`,
+      `'${type}': ${reason}. Correct the model and raise the projection's version, or redact the event, or remove its stream`,
     {
       details: { projection: name, version, customerId, revision, eventType: type, reason, hasStopped: true },
       cause,
