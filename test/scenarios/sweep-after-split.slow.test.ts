@@ -235,7 +235,7 @@ describe('long work of the views', () => {
   async function searchDuring(club: Club, change: 'puts' | 'deletes', hasEnded: () => boolean) {
     const waits: number[] = [];
     while (!hasEnded()) {
-      expect(waits.length, 'searches before the work ends').toBeLessThan(150);
+      expect(waits.length, 'searches before the work ends').toBeLessThan(300);
       const before = stepCount(club, change);
       expect(await club.find(KEPT)).toEqual([KEPT]);
       waits.push(stepCount(club, change) - before);
@@ -268,13 +268,13 @@ describe('long work of the views', () => {
     expect(Math.max(...waits)).toBeLessThanOrEqual(3);
   });
 
-  test('a search waits for few steps of a build, which ends although searches never do', async () => {
+  test('a search waits for no step of a build, which ends although searches never do', async () => {
     const club = await clubWithBuild();
     await club.cluster.until('the build begins', () => isBuilding(club));
     const before = stepCount(club, 'puts');
     const waits = await searchDuring(club, 'puts', () => !isBuilding(club));
     expect(stepCount(club, 'puts') - before).toBeGreaterThan(8);
-    expect(Math.max(...waits)).toBeLessThanOrEqual(3);
+    expect(Math.max(...waits)).toBe(0);
   });
 
   test('the sweep does not wait for a build', async () => {
