@@ -134,6 +134,7 @@ async function finds(service: DynamicService, customerId: string): Promise<void>
   });
   const found = { customer_id: customerId, key: json(email) };
   expect(await service.unary('Find', { index: 'email', keys: { equals: json(email) } })).toEqual({
+    aggregate_type: 'customer',
     customers: [found],
     next_page_token: '',
   });
