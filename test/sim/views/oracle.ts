@@ -114,6 +114,8 @@ export class Oracle {
 
   #countedAt(customer: Customer, last: number, read: Span): Outcomes {
     const outcomes: Outcomes = new Map();
+    // Shared totals go on without the events that were truncated before their build, also if a restore brings them back.
+    const skipped = new Set<string>();
     for (const [at, change] of customer.changes.slice(0, last + 1).entries()) {
       const life = at === last ? { ...change, endedAtMs: read.endedAtMs } : lifeOf(customer, at);
       if (change.kind === 'removal' && this.#view.kind === 'byCustomer') outcomes.clear();
@@ -124,7 +126,9 @@ export class Oracle {
         const possible = outcomes.get(event.id) ?? new Set([UNCOUNTED]);
         outcomes.set(event.id, possible);
         if (mayCount && possible.has(UNCOUNTED) && !this.#throwsFor(event.note)) possible.add(event.note);
-        if (hasCounted && !this.#mayLack(event, change.events)) possible.delete(UNCOUNTED);
+        const mayLack = this.#mayLack(event, change.events);
+        if (mayLack && possible.has(UNCOUNTED) && this.#view.kind === 'shared') skipped.add(event.id);
+        if (hasCounted && !mayLack && !skipped.has(event.id)) possible.delete(UNCOUNTED);
       }
     }
     return outcomes;
