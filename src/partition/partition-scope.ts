@@ -140,6 +140,11 @@ export class PartitionScope implements RowReader {
     return this.read(() => this.copy.customers.tombstone(address));
   }
 
+  /** As `tombstone`, with the applied entries whose rows are not written yet. */
+  latestTombstone(address: CustomerAddress): Tombstone | undefined {
+    return this.read(() => this.copy.customers.latestTombstone(address));
+  }
+
   /** Finds the customer that a digest names. Undefined if nothing of it is left. */
   async customerIdOf(hash: number, digest: Uint8Array): Promise<string | undefined> {
     for await (const rows of this.pages(this.keys.ofHash('customer', hash), SAME_HASH_PAGE_ROWS)) {

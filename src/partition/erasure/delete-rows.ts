@@ -1,5 +1,7 @@
+import { decodeFoldedState } from '../../codec/rows.js';
 import type { ByteRange, PartitionScope, Row, RowBatch } from '../partition-scope.js';
-import { hashOf } from '../rows/keys.js';
+import { customerAddress, hashOf, parseStreamKey } from '../rows/keys.js';
+import { withRows } from '../rows/prefetch-rows.js';
 import type { RowKind } from '../rows/row-kinds.js';
 
 /** Rows deleted in one batch. */
@@ -34,11 +36,42 @@ export async function deleteRowsOfHashes(
 ): Promise<void> {
   const doomed: Uint8Array[] = [];
   for await (const rows of pagesOfHashes(scope, kind, hashes)) {
-    doomed.push(...(await doomedKeys(scope, rows, isDoomed)));
-    // The deletion of a truncated stream's state must not wait, because a new truncation writes to the same key.
-    if (doomed.length >= ROWS_PER_BATCH || kind === 'cut') await deleteKeys(scope, doomed.splice(0), through);
+    if (kind === 'cut') await deleteStates(scope, rows.filter(isDoomed), through);
+    else doomed.push(...(await doomedKeys(scope, rows, isDoomed)));
+    if (doomed.length >= ROWS_PER_BATCH) await deleteKeys(scope, doomed.splice(0), through);
   }
   await deleteKeys(scope, doomed, through);
+}
+
+/**
+ * Deletes the states of truncated streams. A later truncation or a restore writes to the same key, and its state is all
+ * that is left of its events. So each row is checked again when the batch is made.
+ */
+async function deleteStates(
+  scope: PartitionScope,
+  rows: readonly Row[],
+  through: (batch: RowBatch) => RowBatch,
+): Promise<void> {
+  if (rows.length === 0) return;
+  const states = rows.map(({ key, value }) => {
+    const { space, customerId, hash, aggregateType } = parseStreamKey(key)!;
+    const { revision } = decodeFoldedState(value);
+    return { key, aggregateType, revision, address: customerAddress(space, customerId, hash) };
+  });
+  const fill = (own: RowBatch) => {
+    const batch = through(own);
+    for (const { key, aggregateType, revision, address } of states) {
+      const cut = scope.latestTombstone(address)?.cuts?.find((one) => one.aggregateType === aggregateType);
+      if (cut === undefined || cut.lastRevision <= revision) batch.delete(key);
+    }
+  };
+  await withRows(
+    scope,
+    () => scope.write(fill),
+    (hold) => {
+      for (const { address } of states) scope.holdCustomer(address, hold);
+    },
+  );
 }
 
 async function* pagesOfHashes(
