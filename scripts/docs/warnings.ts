@@ -13,7 +13,9 @@ import { WARNING_MEANINGS } from './warning-meanings.js';
 const REGIONS: readonly (readonly [path: string, region: string])[] = [
   ['src/features/profiles/', 'profiles'],
   ['src/features/tracking/', 'tracking'],
+  ['src/features/write-keys/', 'tracking'],
   ['src/features/webhooks/', 'webhooks'],
+  ['src/features/reports/imported-account.ts', 'webhooks'],
   ['src/features/', 'reports'],
   ['src/core/shop/history.ts', 'reports'],
   ['src/core/shop/sales/', 'sales'],
@@ -28,7 +30,7 @@ const REGIONS: readonly (readonly [path: string, region: string])[] = [
 
 /** These files pass on warnings that are defined elsewhere, so a code in them may be a variable. */
 const FORWARDERS = [
-  'src/features/tracking/recent-notices.ts',
+  'src/features/write-keys/recent-notices.ts',
   'src/features/tracking/warnings.ts',
   'src/features/webhooks/vendors/delivered-record.ts',
   'src/features/webhooks/vendors/read-customer.ts',
@@ -51,7 +53,7 @@ export interface Warning {
 
 /** @throws if the code of a warning cannot be read from the source */
 export function warningsIn(file: SourceFile): Warning[] {
-  const isTracking = file.path.startsWith('src/features/tracking/');
+  const isTracking = /^src\/features\/(tracking|write-keys)\//.test(file.path);
   return file.objects.flatMap((fields) => {
     const name = fields.get(isTracking ? 'reason' : 'code');
     const text = isTracking ? fields.get('detail') : (fields.get('message') ?? fields.get('text'));

@@ -1,6 +1,6 @@
 /**
  * A reading holds the heads, states and latest events of one customer, as its owner has them at one moment.
- * features/reading/readings.ts has the design.
+ * features/base/reading/readings.ts has the design.
  */
 import type { CallContext, RecordedEvent } from './customer-store.js';
 import type { StreamHead } from './stream/records.js';

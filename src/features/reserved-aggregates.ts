@@ -12,13 +12,13 @@ import {
   removal,
   restriction,
 } from './identity/aggregates.js';
+import { marksIndex, saleMarks } from './identity/sale-marks.js';
+import { statedTimes } from './identity/stated-times.js';
 import { numbersIndex } from './identity/vendor-number-lookup.js';
-import { statedTimes } from './profiles/stated-times.js';
-import { marksIndex, saleMarks } from './reports/sale-marks.js';
 import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
-import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';
 import { deletionList } from './webhooks/deletion-list.js';
 import { lossList } from './webhooks/loss-list.js';
+import { writeKeysAggregate } from './write-keys/write-keys-aggregate.js';
 
 const RESERVED: readonly Aggregate[] = [
   identity,

@@ -6,7 +6,7 @@ import { LIFTINGS_MAX } from '../../src/core/shop/suppression.js';
 import { restriction } from '../../src/features/identity/aggregates.js';
 import { IDENTITY_LIMITS } from '../../src/features/identity/limits.js';
 import { keepTombstone } from '../../src/features/identity/order-tombstones.js';
-import { RemovalUndo } from '../../src/features/identity/undo-removal.js';
+import { RemovalUndo } from '../../src/features/people/undo-removal.js';
 import { onceBuilt } from '../support/once-built.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anIdentify, onDay, orderOnDay, peopleOf } from '../support/people.js';

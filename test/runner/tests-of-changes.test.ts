@@ -21,8 +21,8 @@ it.each([
 });
 
 it.each([
-  ['src/features/identity/identify.ts', 'tools/import/global-ids'],
-  ['src/features/identity/identify.ts', 'features/webhooks/gone-orders'],
+  ['src/features/identify/identify.ts', 'tools/import/global-ids'],
+  ['src/features/identify/identify.ts', 'features/webhooks/gone-orders'],
   ['src/features/profiles/report.ts', 'tools/backup/'],
   ['src/features/webhooks/route.ts', 'features/profiles/consent-sources'],
   ['src/core/shop/sales/plan-sale.ts', 'tools/sql/feed-folds'],

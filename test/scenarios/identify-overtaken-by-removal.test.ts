@@ -4,7 +4,7 @@ import type { Calls } from '../../src/api/calls.js';
 import { IDENTITY_AGGREGATE } from '../../src/core/reserved-names.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import type { IdentifyRequest } from '../../src/core/shop/people.js';
-import { NodePeople } from '../../src/features/identity/node-people.js';
+import { NodePeople } from '../../src/features/people/node-people.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import { anyCall } from '../support/open-node.js';

@@ -1,8 +1,8 @@
 // With several replicas, a write is answered before its rows are stored. A removal may come in between.
 import { expect, test } from 'vitest';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
+import { featureCalls, ReservedStreams } from '../../src/features/base/reserved-streams.js';
 import { identity } from '../../src/features/identity/aggregates.js';
-import { featureCalls, ReservedStreams } from '../../src/features/reserved-streams.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';

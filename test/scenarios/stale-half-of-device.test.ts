@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerModel } from '../../src/core/model/index.js';
-import { NodePeople } from '../../src/features/identity/node-people.js';
+import { NodePeople } from '../../src/features/people/node-people.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { Prng } from '../../src/lib/numbers/prng.js';
 import { anyCall } from '../support/open-node.js';

@@ -1,7 +1,7 @@
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
+import { featureCalls } from '../../src/features/base/reserved-streams.js';
 import { SaleWriter } from '../../src/features/reports/sale-writer.js';
-import { featureCalls } from '../../src/features/reserved-streams.js';
 import { Tracker, type TrackerParts } from '../../src/features/tracking/tracker.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import type { ShopNode } from '../../src/service/shop/shop.js';

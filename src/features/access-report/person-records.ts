@@ -9,7 +9,7 @@ import type { Person } from '../../core/shop/people.js';
 import type { ListedOrder } from '../../core/shop/reports.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { counted } from '../../lib/text/printable.js';
-import type { Reading } from '../reading/reading.js';
+import type { Reading } from '../base/reading/reading.js';
 import type { PersonSegments } from '../segments/person-segments.js';
 import { checkSize, REPORT_EVENTS_MAX, tooLarge } from './limits.js';
 

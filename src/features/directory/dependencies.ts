@@ -4,7 +4,7 @@ import type { Model } from '../../core/model/model.js';
 import type { ListedPerson } from '../../core/shop/person-directory.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import type { Readings } from '../reading/readings.js';
+import type { Readings } from '../base/reading/readings.js';
 import type { DirectoryLimits } from './limits.js';
 import type { Figures } from './sort-order.js';
 

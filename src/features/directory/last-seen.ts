@@ -7,7 +7,7 @@ import type { ActivityState } from '../../core/shop/activity.js';
 import type { ListedPerson } from '../../core/shop/person-directory.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { momentText } from '../../lib/time/moment.js';
-import type { Reading } from '../reading/reading.js';
+import type { Reading } from '../base/reading/reading.js';
 
 /**
  * Reads a row, and adds `lastSeenAt`. It checks no right: the row of `listPersons` in the table of calls does.

@@ -1,8 +1,8 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
+import type { Reading } from '../base/reading/reading.js';
 import { presumedKind } from '../identity/customer-identities.js';
-import type { Reading } from '../reading/reading.js';
 import { type Predicate, parsePredicate } from '../segments/predicate.js';
 import type { CallerParts, DirectoryParts, IdSource } from './dependencies.js';
 import { readRow } from './person-row.js';

@@ -10,7 +10,7 @@ import {
 import type { OrdersRequest } from '../../core/shop/reports.js';
 import { within } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import type { Reading } from '../reading/reading.js';
+import type { Reading } from '../base/reading/reading.js';
 import type { CallerParts } from './dependencies.js';
 import { withLastSeen } from './last-seen.js';
 import { type Audience, everybody, membersOf } from './list-audience.js';

@@ -3,8 +3,8 @@ import type { IncludedAggregate, OverviewRequest, PersonOverview } from '../../a
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Person } from '../../core/shop/people.js';
-import type { Reading } from '../reading/reading.js';
-import type { Readings } from '../reading/readings.js';
+import type { Reading } from '../base/reading/reading.js';
+import type { Readings } from '../base/reading/readings.js';
 import type { NodeSegments } from '../segments/node-segments.js';
 
 /** Further aggregates that one `person` call includes. Past this limit, the error is `INVALID_ARGUMENT`. */

@@ -15,11 +15,11 @@ import { EMAIL_FIELD, earlierAddressKey } from '../../core/shop/profile/earlier-
 import { timeKeyOf } from '../../core/shop/profile/facts.js';
 import { STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
-import { statedTimes } from '../profiles/stated-times.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import { EMAIL } from './identifiers.js';
 import { addressIn } from './own-email-addresses.js';
 import type { IdentityServices } from './services.js';
+import { statedTimes } from './stated-times.js';
 
 type Times = Omit<AddressStatement, 'address'>;
 

@@ -1,4 +1,4 @@
-import type { Revised } from '../reserved-streams.js';
+import type { Revised } from '../base/reserved-streams.js';
 import type { Claim } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
 

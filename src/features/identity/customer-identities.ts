@@ -5,9 +5,9 @@ import type { RemovalGuards } from '../../core/shop/guarded-write.js';
 import type { CustomerKind } from '../../core/shop/people.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Presence } from '../reading/reading.js';
-import type { Readings } from '../reading/readings.js';
-import { ANY, type ReservedStreams, type Revised } from '../reserved-streams.js';
+import type { Presence } from '../base/reading/reading.js';
+import type { Readings } from '../base/reading/readings.js';
+import { ANY, type ReservedStreams, type Revised } from '../base/reserved-streams.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
 import { IDENTITY_LIMITS } from './limits.js';
 

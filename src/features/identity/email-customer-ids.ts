@@ -1,6 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import type { Identifier } from '../../core/shop/people.js';
-import type { ReservedStreams } from '../reserved-streams.js';
+import type { ReservedStreams } from '../base/reserved-streams.js';
 import { identity } from './aggregates.js';
 import type { ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, halfOf, handoversOf } from './customer-identities.js';

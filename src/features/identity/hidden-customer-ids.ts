@@ -4,7 +4,7 @@ import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '../reserved-streams.js';
+import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '../base/reserved-streams.js';
 import { digestKeys } from './aggregates.js';
 
 const KEYS_ID = `${HIDDEN_ID_PREFIX}digest-keys`;

@@ -7,7 +7,7 @@ import type { Withdrawal } from '../../core/shop/suppression.js';
 import { NEVER_REMOVED, removalPositionOf } from '../../core/stream/removal-guard.js';
 import { uuidBytes, uuidText } from '../../lib/uuid/uuid.js';
 import type { Random } from '../../ports/random.js';
-import type { LimitDrops } from '../limit-drops.js';
+import type { LimitDrops } from '../base/limit-drops.js';
 import {
   ANY,
   type CustomerStates,
@@ -15,7 +15,7 @@ import {
   type Revised,
   STREAM_EXISTS,
   unchanged,
-} from '../reserved-streams.js';
+} from '../base/reserved-streams.js';
 import {
   type Beginning,
   type Claim,

@@ -6,8 +6,8 @@ import { untilDecided } from '../../core/retry-budget.js';
 import type { RefusalReason } from '../../core/shop/people.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
-import { CustomerLocks } from '../admission/customer-locks.js';
-import { type ReservedStreams, STREAM_EXISTS, unchanged } from '../reserved-streams.js';
+import { CustomerLocks } from '../base/admission/customer-locks.js';
+import { type ReservedStreams, STREAM_EXISTS, unchanged } from '../base/reserved-streams.js';
 import { identity, type LinkHalf } from './aggregates.js';
 import {
   areLinked,

@@ -3,7 +3,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { displacesTombstone, type OrderTombstone, withTombstone } from '../../core/shop/order-tombstone.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import { type Screening, screenSale } from '../../core/shop/sales/screen-sale.js';
-import { ANY } from '../reserved-streams.js';
+import { ANY } from '../base/reserved-streams.js';
 import { restriction } from './aggregates.js';
 import { recordIdentifier } from './sales-for-removal.js';
 import type { IdentityServices } from './services.js';

@@ -17,9 +17,9 @@ import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
 import { hasStandIn } from '../../core/shop/provisional-link-evidence.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
-import { type Change, NO_CHANGE, type Updates } from '../optimistic-updates.js';
-import { type CustomerParts, currentCustomer } from '../read-built-in-customer.js';
-import type { ReservedStreams } from '../reserved-streams.js';
+import { type Change, NO_CHANGE, type Updates } from '../base/optimistic-updates.js';
+import { type CustomerParts, currentCustomer } from '../base/read-built-in-customer.js';
+import type { ReservedStreams } from '../base/reserved-streams.js';
 import { type CustomerIdentity, lostAddresses } from './customer-identities.js';
 import { EMAIL, isAddressId } from './identifiers.js';
 

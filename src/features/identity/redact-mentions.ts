@@ -8,7 +8,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
-import { findAll } from '../reserved-streams.js';
+import { findAll } from '../base/reserved-streams.js';
 import { identity, linksIndex, refusalsIndex } from './aggregates.js';
 import { areLinked } from './customer-identities.js';
 import { CUSTOMER_ID, nameOf } from './identifiers.js';

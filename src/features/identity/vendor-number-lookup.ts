@@ -15,8 +15,8 @@ import {
   vendorNumber,
 } from '../../core/shop/vendor-customer-numbers.js';
 import { shortSha256 } from '../../lib/binary/sha256.js';
-import { findPage, type HolderSearch } from '../find-customers-by-index.js';
-import { findAll } from '../reserved-streams.js';
+import { findPage, type HolderSearch } from '../base/find-customers-by-index.js';
+import { findAll } from '../base/reserved-streams.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import type { IdentityServices } from './services.js';
 

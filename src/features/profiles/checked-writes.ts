@@ -14,8 +14,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { relay } from '../../lib/async/reply.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import { InnerContext } from '../reserved-streams.js';
-import { statedTimes } from './stated-times.js';
+import { InnerContext } from '../base/reserved-streams.js';
+import { statedTimes } from '../identity/stated-times.js';
 import type { FieldWarning } from './warnings.js';
 
 interface Writes {

@@ -1,9 +1,9 @@
 /** Leaves a check of consents to the cluster if it fails: docs/internals/decisions/0072-the-cluster-finishes-a-sale.md. */
 import type { CallContext } from '../../core/customer-store.js';
 import type { Clock } from '../../ports/clock.js';
+import { InnerContext } from '../base/reserved-streams.js';
+import { isConsentMark, Marks } from '../identity/sale-marks.js';
 import type { IdentityServices } from '../identity/services.js';
-import { isConsentMark, Marks } from '../reports/sale-marks.js';
-import { InnerContext } from '../reserved-streams.js';
 import type { AppendedConsents, ProfileWriter } from './profile-writer.js';
 
 /**

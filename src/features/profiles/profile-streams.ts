@@ -25,12 +25,12 @@ import {
   type TaggedProfile,
 } from '../../core/shop/profile/tags.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
-import type { Snapshot, StreamChange, Updates, Wanted } from '../optimistic-updates.js';
-import { currentCustomer } from '../read-built-in-customer.js';
-import type { Reading } from '../reading/reading.js';
-import { type FeatureCalls, LINEARIZABLE } from '../reserved-streams.js';
+import type { Snapshot, StreamChange, Updates, Wanted } from '../base/optimistic-updates.js';
+import { currentCustomer } from '../base/read-built-in-customer.js';
+import type { Reading } from '../base/reading/reading.js';
+import { type FeatureCalls, LINEARIZABLE } from '../base/reserved-streams.js';
+import { statedTimes } from '../identity/stated-times.js';
 import { canRestate } from './apply-intake-stages.js';
-import { statedTimes } from './stated-times.js';
 
 /**
  * These errors skip one customer. A model that fails on that customer must not block links, or writes to other

@@ -50,17 +50,17 @@ import { decideFittingTags } from '../../core/shop/profile/tag-limit.js';
 import { hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import type { Clock } from '../../ports/clock.js';
-import { CustomerLocks } from '../admission/customer-locks.js';
+import { CustomerLocks } from '../base/admission/customer-locks.js';
+import type { LimitDrops } from '../base/limit-drops.js';
+import { type Change, NO_CHANGE, type StreamChange } from '../base/optimistic-updates.js';
+import { writesBuiltInCustomer } from '../base/read-built-in-customer.js';
 import type { AddressOptOuts } from '../identity/address-opt-outs.js';
 import { identity } from '../identity/aggregates.js';
-import type { LimitDrops } from '../limit-drops.js';
-import { type Change, NO_CHANGE, type StreamChange } from '../optimistic-updates.js';
-import { writesBuiltInCustomer } from '../read-built-in-customer.js';
+import { forgetsTimes } from '../identity/stated-times.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
 import { InheritedOptOuts } from './inherited-opt-outs.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
-import { forgetsTimes } from './stated-times.js';
 
 export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
   readonly statement: ProfileStatement;

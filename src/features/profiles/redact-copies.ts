@@ -31,11 +31,17 @@ import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { spliceJson } from '../../lib/json/splice-json.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Updates } from '../base/optimistic-updates.js';
+import {
+  ANY,
+  InnerContext,
+  LINEARIZABLE,
+  type ReservedStreams,
+  STREAM_EXISTS,
+} from '../base/reserved-streams.js';
 import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
-import type { Updates } from '../optimistic-updates.js';
-import { ANY, InnerContext, LINEARIZABLE, type ReservedStreams, STREAM_EXISTS } from '../reserved-streams.js';
+import { statedTimes } from '../identity/stated-times.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
-import { statedTimes } from './stated-times.js';
 
 interface RedactionParts {
   readonly streams: ReservedStreams;

@@ -16,9 +16,9 @@ import {
   writtenFields,
 } from '../../core/shop/profile/full-state.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { type FeatureCalls, InnerContext } from '../base/reserved-streams.js';
 import { type IdentityState, identity } from '../identity/aggregates.js';
 import type { IdentityServices } from '../identity/services.js';
-import { type FeatureCalls, InnerContext } from '../reserved-streams.js';
 import type { StoredWrite, WriteCheck } from './checked-writes.js';
 import type { ProfileWriter } from './profile-writer.js';
 import { fieldWarning, overfullWarning, surplusWarnings } from './warnings.js';

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { customer } from '../../core/shop/customer.js';
 import { RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import { type NamedHolder, namesToRetract } from '../../core/shop/sales/buyer-names.js';
-import { writesBuiltInCustomer } from '../read-built-in-customer.js';
+import { writesBuiltInCustomer } from '../base/read-built-in-customer.js';
 import type { SalesParts } from './dependencies.js';
 
 /** Redacts the names that `namesToRetract` finds. */

@@ -1,8 +1,8 @@
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import type { NodePeople } from '../identity/node-people.js';
-import type { FeatureCalls } from '../reserved-streams.js';
+import type { FeatureCalls } from '../base/reserved-streams.js';
+import type { NodePeople } from '../people/node-people.js';
 
 /** What the readers and writers of sales need from their node. */
 export interface SalesParts {

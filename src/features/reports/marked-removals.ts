@@ -12,10 +12,10 @@ import { RingfoldError } from '../../core/errors.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
 import { stateOf } from '../../core/model/stored-json.js';
 import type { Reply } from '../../lib/async/reply.js';
+import { InnerContext } from '../base/reserved-streams.js';
+import { isSaleMark, Marks, saleMarks } from '../identity/sale-marks.js';
 import type { IdentityServices } from '../identity/services.js';
 import type { PeekState } from '../profiles/room-check.js';
-import { InnerContext } from '../reserved-streams.js';
-import { isSaleMark, Marks, saleMarks } from './sale-marks.js';
 import type { SaleSettler } from './sale-settler.js';
 import { settleRemoved } from './settle-before-removal.js';
 

@@ -20,7 +20,7 @@ import type { Recipient } from '../../core/shop/guarded-write.js';
 import type { ProfileDecision } from '../../core/shop/profile/decide.js';
 import { startedEarly } from '../../lib/async/started-early.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
-import { appendWith, unchanged } from '../reserved-streams.js';
+import { appendWith, unchanged } from '../base/reserved-streams.js';
 import type { CheckedProfile } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
 

@@ -1,12 +1,12 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { ListedOrder, OrdersPage, OrdersRequest } from '../../core/shop/reports.js';
-import type { LinkedCustomers } from '../identity/person-reading.js';
-import { SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
-import type { Reading } from '../reading/reading.js';
+import { SHORT_READ_EVENTS_MAX } from '../base/ledger-loader.js';
+import type { Reading } from '../base/reading/reading.js';
+import { isOrderMarked, type Mark, Marks, saleMarks } from '../identity/sale-marks.js';
+import type { LinkedCustomers } from '../person-reads/person-reading.js';
 import type { SalesParts } from './dependencies.js';
 import { canContinue, type OrderList, OrderListBuilder, pageOf } from './order-list.js';
-import { isOrderMarked, type Mark, Marks, saleMarks } from './sale-marks.js';
 
 /** The approximate memory of one item in a list's `orders`, and of one in its `copies`. */
 const MEMORY_BYTES = { order: 400, copy: 80 };

@@ -10,9 +10,9 @@ import {
   withdrawalsOf,
 } from '../../core/shop/profile/decide.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/shop/reports.js';
-import { isUnreachable } from '../find-customers-by-index.js';
-import { buyerAddressOf } from '../identity/node-people.js';
-import { forCustomer } from '../identity/write-for-sender.js';
+import { isUnreachable } from '../base/find-customers-by-index.js';
+import { buyerAddressOf } from '../people/node-people.js';
+import { forCustomer } from '../people/write-for-sender.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
 import { fieldWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';

@@ -5,10 +5,10 @@ import type { Move, Step } from '../../core/shop/sales/moves-between-customers.j
 import { type MoveStep, nextStep } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent } from '../../core/shop/sales/report.js';
 import { hasChangedSince } from '../../core/shop/sales/stored-sale.js';
-import { writesBuiltInCustomer } from '../read-built-in-customer.js';
-import { ANY, unchanged } from '../reserved-streams.js';
+import { writesBuiltInCustomer } from '../base/read-built-in-customer.js';
+import { ANY, unchanged } from '../base/reserved-streams.js';
+import { type Mark, saleMarks } from '../identity/sale-marks.js';
 import { retractNames } from './billing-names.js';
-import { type Mark, saleMarks } from './sale-marks.js';
 import type { SaleStreams, Stored } from './sale-streams.js';
 import type { StreamLedger } from './stream-ledgers.js';
 

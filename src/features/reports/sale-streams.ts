@@ -12,12 +12,12 @@ import { type Buyer, type Holder, hasSaleOf } from '../../core/shop/sales/order-
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { copiesIn, mainEntryAt, type Possession, possessionOf } from '../../core/shop/sales/stored-sale.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
-import type { CustomerLocks } from '../admission/customer-locks.js';
-import { ANY, appendWith, unchanged } from '../reserved-streams.js';
-import { saleEventOf } from '../sale-event.js';
+import type { CustomerLocks } from '../base/admission/customer-locks.js';
+import { ANY, appendWith, unchanged } from '../base/reserved-streams.js';
+import { saleEventOf } from '../base/sale-event.js';
+import { type Mark, type Marks, streamOfMark } from '../identity/sale-marks.js';
 import type { SalesParts } from './dependencies.js';
 import type { NewBuyerWrite } from './new-buyer-write.js';
-import { type Mark, type Marks, streamOfMark } from './sale-marks.js';
 import type { StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
 

@@ -18,11 +18,16 @@ import { hasOrderOf } from '../../core/shop/sales/order-holders.js';
 import { planSale, type SalePlan } from '../../core/shop/sales/plan-sale.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import { mainEntryAt, possessionOf } from '../../core/shop/sales/stored-sale.js';
-import { CustomerLocks } from '../admission/customer-locks.js';
-import { type HolderSearch, isUnreachable, NO_SEARCH, searchHolders } from '../find-customers-by-index.js';
+import { CustomerLocks } from '../base/admission/customer-locks.js';
+import {
+  type HolderSearch,
+  isUnreachable,
+  NO_SEARCH,
+  searchHolders,
+} from '../base/find-customers-by-index.js';
+import { entryFieldsOf, type Mark, Marks } from '../identity/sale-marks.js';
 import type { SalesParts } from './dependencies.js';
 import { mayJudgeCustomer } from './new-buyer-write.js';
-import { entryFieldsOf, type Mark, Marks } from './sale-marks.js';
 import { type MovesEnd, SaleMoves } from './sale-moves.js';
 import { SaleSettler } from './sale-settler.js';
 import {

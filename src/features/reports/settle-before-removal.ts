@@ -3,15 +3,15 @@ import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import { placesOrder } from '../../core/shop/sales/match-orders.js';
 import type { Step } from '../../core/shop/sales/moves-between-customers.js';
 import { entriesOf } from '../../core/shop/sales/report-draft.js';
+import { findAll } from '../base/reserved-streams.js';
+import { waitingForIndexes } from '../base/wait-for-index.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { isKnown } from '../identity/person-graph.js';
-import type { SettleSales } from '../identity/remove-person.js';
+import { type Mark, Marks, marksIndex, type TaskOf } from '../identity/sale-marks.js';
 import { withCustomerEvents } from '../identity/sales-for-removal.js';
 import type { IdentityServices } from '../identity/services.js';
 import { identifierOf, numbersOf } from '../identity/vendor-number-lookup.js';
-import { findAll } from '../reserved-streams.js';
-import { waitingForIndexes } from '../wait-for-index.js';
-import { type Mark, Marks, marksIndex, type TaskOf } from './sale-marks.js';
+import type { SettleSales } from '../removal/remove-person.js';
 import { type SaleSettler, voidTaskOf } from './sale-settler.js';
 
 /** Settles a person's sales before the removal deletes their marks, and the copies that decide where they belong. */

@@ -12,8 +12,8 @@ import {
   type Possession,
   statementOf,
 } from '../../core/shop/sales/stored-sale.js';
-import { searchHolders } from '../find-customers-by-index.js';
-import { entryFieldsOf } from './sale-marks.js';
+import { searchHolders } from '../base/find-customers-by-index.js';
+import { entryFieldsOf } from '../identity/sale-marks.js';
 import { SaleMoves } from './sale-moves.js';
 import type { Candidate, MarkedCopy, SaleStreams } from './sale-streams.js';
 import type { StreamLedger } from './stream-ledgers.js';

@@ -6,11 +6,11 @@ import type { NamedHolder } from '../../core/shop/sales/buyer-names.js';
 import { areReady } from '../../lib/async/reply.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { CustomerLocks } from '../admission/customer-locks.js';
+import { CustomerLocks } from '../base/admission/customer-locks.js';
+import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../base/ledger-loader.js';
+import type { Derivation, Reading } from '../base/reading/reading.js';
 import { identity } from '../identity/aggregates.js';
-import { storedPerson } from '../identity/person-reading.js';
-import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../ledger-loader.js';
-import type { Derivation, Reading } from '../reading/reading.js';
+import { storedPerson } from '../person-reads/person-reading.js';
 import type { SalesParts } from './dependencies.js';
 
 /** The ledger of one stream. Another call may extend it, so use `ledger` and `revision` without an `await` in between. */

@@ -14,13 +14,13 @@ import { OTHER_CUSTOMERS_TEXT } from '../../core/shop/reports.js';
 import { mapInBatches } from '../../lib/async/batches.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
-import { isUnreachable, searchProfiles } from '../find-customers-by-index.js';
+import { isUnreachable, searchProfiles } from '../base/find-customers-by-index.js';
+import { currentCustomer } from '../base/read-built-in-customer.js';
 import { addressHistories } from '../identity/address-history.js';
 import { isJunk, normalized } from '../identity/identifiers.js';
 import type { WriteCheck } from '../profiles/checked-writes.js';
 import { unlessModelFailure } from '../profiles/profile-streams.js';
 import { type FieldWarning, fieldWarning } from '../profiles/warnings.js';
-import { currentCustomer } from '../read-built-in-customer.js';
 import type { SalesParts } from './dependencies.js';
 import type { SaleWarning } from './warnings.js';
 

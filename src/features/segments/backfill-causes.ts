@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import type { BackfillCause } from '../../core/model/segment-events.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../core/reserved-names.js';
 import type { Backfill, Trigger } from '../../core/shop/segment-trigger.js';
-import { MissingFact } from '../reading/missing-fact.js';
+import { MissingFact } from '../base/reading/missing-fact.js';
 import type { Definition } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import type { PersonFacts } from './person-facts.js';

@@ -1,5 +1,5 @@
 /** Remembers the times and amounts of the events that match a condition, so that each event is read once. */
-import type { Derivation, Reading } from '../reading/reading.js';
+import type { Derivation, Reading } from '../base/reading/reading.js';
 import { EventMatches, type FactEvent, type Matches, type OnMatches } from './event-matches.js';
 import type { EventPredicate } from './predicate.js';
 

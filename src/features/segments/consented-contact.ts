@@ -14,10 +14,10 @@ import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerKind, Identifier, Link } from '../../core/shop/people.js';
 import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import type { Reading } from '../base/reading/reading.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-evidence.js';
 import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
-import type { Reading } from '../reading/reading.js';
 import { type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 
 export interface Contact {

@@ -15,7 +15,7 @@
 import { RingfoldError } from '../../core/errors.js';
 import { type Clock, sleep, wallMsOf, within } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
-import type { Reading } from '../reading/reading.js';
+import type { Reading } from '../base/reading/reading.js';
 import type { DefinitionStore, Definitions } from './definitions.js';
 
 /** Nodes of other releases wait by this value too, so a longer lease needs a feature level. */

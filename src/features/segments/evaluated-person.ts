@@ -1,7 +1,7 @@
-import { readPerson, storedPerson } from '../identity/person-reading.js';
+import { withFacts } from '../base/reading/missing-fact.js';
+import type { Reading } from '../base/reading/reading.js';
 import { isAsStored } from '../identity/presumed-links.js';
-import { withFacts } from '../reading/missing-fact.js';
-import type { Reading } from '../reading/reading.js';
+import { readPerson, storedPerson } from '../person-reads/person-reading.js';
 import { namesConsent } from './consented-contact.js';
 import { evaluate, type Facts, type Verdict } from './evaluate.js';
 import { decide, unknownIfFailed, workingPartsOf } from './partial-predicate.js';

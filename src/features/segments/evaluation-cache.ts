@@ -1,8 +1,8 @@
 /** Remembers that a person's stored memberships are right, so that most events cost a check instead of an evaluation. */
 import { segmentEvents } from '../../core/model/segment-events.js';
-import type { Derivation, Reading } from '../reading/reading.js';
-import type { Readings } from '../reading/readings.js';
-import type { Dependency } from '../reading/result-cache.js';
+import type { Derivation, Reading } from '../base/reading/reading.js';
+import type { Readings } from '../base/reading/readings.js';
+import type { Dependency } from '../base/reading/result-cache.js';
 import { type KnownVerdict, standsAt, VERDICT_BYTES, withEvents } from './cached-verdicts.js';
 import type { Definitions } from './definitions.js';
 import { isDataFailure } from './person-facts.js';

@@ -9,10 +9,10 @@ import { segmentEvents } from '../../core/model/segment-events.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { eventTypesBehind } from '../../core/shop/state-dependencies.js';
-import { fetchPerson, type WantedOfPerson } from '../identity/fetch-person.js';
+import { unlessMissing, withFacts } from '../base/reading/missing-fact.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { linksOf } from '../identity/person-graph.js';
-import { unlessMissing, withFacts } from '../reading/missing-fact.js';
+import { fetchPerson, type WantedOfPerson } from '../person-reads/fetch-person.js';
 import {
   type Contact,
   consentedContact,

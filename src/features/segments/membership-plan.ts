@@ -11,10 +11,10 @@ import {
 } from '../../core/model/segment-events.js';
 import { eventOf } from '../../core/model/stored-json.js';
 import type { Backfill, Trigger } from '../../core/shop/segment-trigger.js';
+import { type Revised, STREAM_EXISTS, unchanged } from '../base/reserved-streams.js';
 import { identity } from '../identity/aggregates.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
-import type { FirstStream } from '../identity/person-reading.js';
-import { type Revised, STREAM_EXISTS, unchanged } from '../reserved-streams.js';
+import type { FirstStream } from '../person-reads/person-reading.js';
 import { causeOf } from './backfill-causes.js';
 import type { Definition, Definitions } from './definitions.js';
 import { evaluate } from './evaluate.js';

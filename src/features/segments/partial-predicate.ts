@@ -1,7 +1,7 @@
 /** Evaluates a condition of which some parts fail, in Kleene's three-valued logic. `undefined` is the unknown result. */
 import { isExtension } from '../../core/model/built-in-versions.js';
 import { customer } from '../../core/shop/customer.js';
-import { withFacts } from '../reading/missing-fact.js';
+import { withFacts } from '../base/reading/missing-fact.js';
 import { evaluate, type Facts } from './evaluate.js';
 import { isEvaluationFailure } from './person-facts.js';
 import type { PartialPredicate, Predicate, SinglePredicate, UnfitPredicate } from './predicate.js';

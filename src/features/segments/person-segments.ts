@@ -3,7 +3,7 @@ import type { Caller } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
-import { withFacts } from '../reading/missing-fact.js';
+import { withFacts } from '../base/reading/missing-fact.js';
 import type { Definition } from './definitions.js';
 import type { EvaluatedPerson } from './evaluated-person.js';
 import { unfitPartsOf, unknownIfFailed } from './partial-predicate.js';

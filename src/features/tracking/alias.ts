@@ -2,9 +2,9 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { ANONYMOUS } from '../identity/identifiers.js';
 import { ALIAS_EVIDENCE } from '../identity/link-evidence.js';
-import type { NodePeople } from '../identity/node-people.js';
+import type { NodePeople } from '../people/node-people.js';
+import { Rejection } from '../write-keys/rejections.js';
 import type { Message } from './message.js';
-import { Rejection } from './rejections.js';
 
 interface Alias {
   readonly customerId: string;

@@ -1,9 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
 import { hexText } from '../../lib/binary/bytes.js';
+import { LINEARIZABLE } from '../base/reserved-streams.js';
 import { ANONYMOUS, isJunk, normalized } from '../identity/identifiers.js';
-import { LINEARIZABLE } from '../reserved-streams.js';
-import { TRACKING_LIMITS } from './limits.js';
+import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
 import type { WriterParts } from './message-writer.js';
 
 /** The allowance for a message's time in transit, by which the corrected times of two attempts can differ. */

@@ -6,7 +6,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier } from '../../core/shop/people.js';
 import type { Report } from '../../core/shop/sales/report.js';
-import { type HolderSearch, searchHolders } from '../find-customers-by-index.js';
+import { type HolderSearch, searchHolders } from '../base/find-customers-by-index.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { ANONYMOUS, isSameIdentifier, normalized } from '../identity/identifiers.js';
 import { findMentions } from '../identity/redact-mentions.js';

@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache';
 import type { Clock } from '../../ports/clock.js';
-import { TRACKING_LIMITS } from './limits.js';
-import type { StoredKey } from './write-keys-aggregate.js';
+import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
+import type { StoredKey } from '../write-keys/write-keys-aggregate.js';
 
 /** Fewer messages than this say nothing about a key. */
 const MESSAGES_MIN = 20;

@@ -6,7 +6,7 @@ import {
   readChoices,
 } from '../../core/shop/destination-choices.js';
 import { utf8SizeBytes } from '../../lib/binary/bytes.js';
-import { TRACKING_LIMITS } from './limits.js';
+import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

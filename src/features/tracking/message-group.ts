@@ -10,9 +10,10 @@ import { hexText } from '../../lib/binary/bytes.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
+import { InnerContext } from '../base/reserved-streams.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
-import { forCustomers, type GuardedRound } from '../identity/write-for-sender.js';
-import { InnerContext } from '../reserved-streams.js';
+import { forCustomers, type GuardedRound } from '../people/write-for-sender.js';
+import { Rejection } from '../write-keys/rejections.js';
 import { anonymousAppendIds } from './anonymous-retries.js';
 import { isFromCrawler } from './crawlers.js';
 import { type Envelope, readMessage } from './message.js';
@@ -20,7 +21,6 @@ import { asRejection, MessageWriter, type WriterParts } from './message-writer.j
 import { optOutWarnings } from './opt-out-traits.js';
 import { canKeepMessages } from './order-writer.js';
 import { PostponedMessages } from './postponed-messages.js';
-import { Rejection } from './rejections.js';
 import type { SenderCache } from './sender-cache.js';
 import { BatchTimes } from './timestamp-ties.js';
 import {

@@ -1,6 +1,6 @@
 import { MomentError, parseMoment } from '../../lib/time/moment.js';
-import { TRACKING_LIMITS } from './limits.js';
-import { Rejection } from './rejections.js';
+import { Rejection } from '../write-keys/rejections.js';
+import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
 import { CLOCK_CORRECTED, CLOCK_DOUBTED, type Warning } from './warnings.js';
 
 /** Times before this year are not accepted, because a clock that was never set begins in 1970 or 1980. */

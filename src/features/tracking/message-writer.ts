@@ -14,13 +14,13 @@ import { type RejectionReason, TRACKING_SOURCE } from '../../core/shop/write-key
 import { removalPositionOf } from '../../core/stream/removal-guard.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { Digest } from '../../ports/digest.js';
+import { ANY, STREAM_EXISTS } from '../base/reserved-streams.js';
 import { leftOutWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
-import { ANY, STREAM_EXISTS } from '../reserved-streams.js';
+import { Rejection } from '../write-keys/rejections.js';
 import { linkAlias } from './alias.js';
 import type { Message } from './message.js';
 import type { OrderMessage } from './order-message.js';
 import { type OrderParts, writeOrder } from './order-writer.js';
-import { Rejection } from './rejections.js';
 import type { TrackedMessage } from './tracked-message.js';
 import { statementOf, type Traits } from './traits.js';
 import { badProducts, ledgerWarning, onlyActivity, profileWarning, type Warning } from './warnings.js';

@@ -1,10 +1,10 @@
 /** Reads one message of Segment's HTTP API. docs/reference/tracking.md lists the fields. */
 import { EVENT_NAME } from '../../core/model/known-events.js';
 import { type DestinationChoices, withSharedChoices } from '../../core/shop/destination-choices.js';
+import { Rejection } from '../write-keys/rejections.js';
 import type { AgentKind } from './crawlers.js';
 import { choicesOfMessage, type SentChoices } from './message-choices.js';
 import { type MessageTime, skewOf, timeOf } from './message-time.js';
-import { Rejection } from './rejections.js';
 import { type Repaired, repairMessage } from './repair-message.js';
 import { badFields, type Warning } from './warnings.js';
 

@@ -3,10 +3,10 @@ import { orderVerbOf } from '../../core/order-event-names.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
 import { moneyOfMajor } from '../../core/shop/sales/order-value.js';
 import { decimalsOf } from '../../lib/numbers/money.js';
+import { Rejection } from '../write-keys/rejections.js';
 import { decimalOf } from './decimals.js';
 import { type Fields, idIn, invalidMessage } from './message.js';
 import { itemCountOf, majorOf, type Products, readProducts } from './products.js';
-import { Rejection } from './rejections.js';
 import { textOf } from './traits.js';
 
 export type OrderAction = 'completed' | 'updated' | 'refunded' | 'cancelled';

@@ -7,11 +7,11 @@ import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
 import { uuidText } from '../../lib/uuid/uuid.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import type { SaleOutcome, SaleRequest, SaleWriter } from '../reports/sale-writer.js';
+import { Rejection } from '../write-keys/rejections.js';
 import { buyersOnDevice } from './device-buyers.js';
 import { invalidMessage, type Message } from './message.js';
 import { orderLineOf } from './order-ledger-line.js';
 import { type OrderMessage, priceUnknown } from './order-message.js';
-import { Rejection } from './rejections.js';
 
 export interface OrderParts extends Pick<SalesParts, 'people'> {
   readonly sales: SaleWriter;

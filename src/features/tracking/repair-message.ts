@@ -10,9 +10,9 @@ import { utf8SizeBytes } from '../../lib/binary/bytes.js';
 import { isNestedDeeper } from '../../lib/json/exact-json.js';
 import { jsonPath } from '../../lib/json/json-path.js';
 import { shorten } from '../../lib/text/shorten.js';
+import { Rejection } from '../write-keys/rejections.js';
+import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
 import { NOT_A_NUMBER } from './lenient-json.js';
-import { TRACKING_LIMITS } from './limits.js';
-import { Rejection } from './rejections.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

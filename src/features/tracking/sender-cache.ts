@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import type { Recipient } from '../../core/shop/guarded-write.js';
-import { TRACKING_LIMITS } from './limits.js';
+import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
 
 /** Roughly the memory of one entry, including the cache's bookkeeping and a customer id. */
 const ENTRY_BYTES = 300;

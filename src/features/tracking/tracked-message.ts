@@ -2,9 +2,9 @@ import { buyerNames } from '../../core/shop/buyer-emails.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { readEmail } from '../../core/shop/profile/fields.js';
 import { CUSTOMER_ID, EMAIL, isJunk, normalized } from '../identity/identifiers.js';
+import { Rejection } from '../write-keys/rejections.js';
 import { isFields, type Message } from './message.js';
 import { type OrderMessage, orderNameOf, readOrder } from './order-message.js';
-import { Rejection } from './rejections.js';
 import { readTraits, type Traits } from './traits.js';
 import { onlyActivity, type Warning } from './warnings.js';
 

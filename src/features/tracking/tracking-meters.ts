@@ -1,8 +1,8 @@
 import { TRACKING_REJECTION_REASONS } from '../../core/shop/write-keys.js';
 import type { Counter, Metrics } from '../../ports/metrics.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
+import { Rejection } from '../write-keys/rejections.js';
 import type { Outcome } from './message-group.js';
-import { Rejection } from './rejections.js';
 import { USUAL_WARNINGS, type Warning } from './warnings.js';
 
 /**

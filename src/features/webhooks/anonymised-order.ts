@@ -12,11 +12,11 @@ import {
   removedIdNamesOf,
   saleNameOf,
 } from '../../core/shop/sales/suppression-names.js';
-import { searchSale } from '../find-customers-by-index.js';
+import { searchSale } from '../base/find-customers-by-index.js';
 import type { KeptRequest } from '../identity/aggregates.js';
 import { entriesHeldBy, recordIdentifier, suppressSale } from '../identity/sales-for-removal.js';
 import type { IdentityServices } from '../identity/services.js';
-import { keepRequest } from '../identity/vendor-deletions.js';
+import { keepRequest } from '../removal/vendor-deletions.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import type { SaleSettler } from '../reports/sale-settler.js';
 

@@ -11,9 +11,9 @@
  */
 import { vendorOf } from '../../core/shop/vendors.js';
 import { addressOf, findSite } from '../../core/shop/webhook-sites.js';
-import { Rejection } from '../tracking/rejections.js';
-import type { WriteKeys } from '../tracking/write-keys.js';
-import type { StoredKey } from '../tracking/write-keys-aggregate.js';
+import { Rejection } from '../write-keys/rejections.js';
+import type { WriteKeys } from '../write-keys/write-keys.js';
+import type { StoredKey } from '../write-keys/write-keys-aggregate.js';
 import { type Delivery, type DeliveryWarning, headerOf, type Reading } from './vendors/delivery.js';
 
 export interface SiteCheck {

@@ -20,7 +20,7 @@ import { deletedOrderOf, reportOf } from '../../core/shop/sales/report-request.j
 import { hasTrash, mayBeOfSite, type Screening, tombstoneOf } from '../../core/shop/sales/screen-sale.js';
 import { storedReportOf } from '../../core/shop/sales/stored-report.js';
 import { internalIdNameOf, mainEntryOf, removedIdNameOf } from '../../core/shop/sales/suppression-names.js';
-import { searchHolders, searchSale } from '../find-customers-by-index.js';
+import { searchHolders, searchSale } from '../base/find-customers-by-index.js';
 import { keepTombstone, screenReport } from '../identity/order-tombstones.js';
 import { entriesHeldBy, suppressSale } from '../identity/sales-for-removal.js';
 import type { SalesParts } from '../reports/dependencies.js';

@@ -1,7 +1,7 @@
 import type { CallContext, UndoneRemoval } from '../../core/customer-store.js';
-import { forEach } from '../identity/remove-person.js';
-import { RemovalUndo } from '../identity/undo-removal.js';
-import { deletableOrdersOf } from '../identity/vendor-deletions.js';
+import { RemovalUndo } from '../people/undo-removal.js';
+import { forEach } from '../removal/remove-person.js';
+import { deletableOrdersOf } from '../removal/vendor-deletions.js';
 import { cancelDeletedOrder } from './deleted-order.js';
 import type { DeliveryParts } from './delivery-writer.js';
 

@@ -2,9 +2,9 @@
 import type { Identifier } from '../../core/shop/people.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import { EMAIL } from '../identity/identifiers.js';
-import { usableNames } from '../tracking/mentioned-identifiers.js';
-import type { WriteKeys } from '../tracking/write-keys.js';
-import type { StoredKey } from '../tracking/write-keys-aggregate.js';
+import { usableNames } from '../write-keys/mentioned-identifiers.js';
+import type { WriteKeys } from '../write-keys/write-keys.js';
+import type { StoredKey } from '../write-keys/write-keys-aggregate.js';
 import type { DeliveryWriter } from './delivery-writer.js';
 import type { Delivery, Reading } from './vendors/delivery.js';
 

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { defineReserved } from '../../core/model/define-aggregate.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import type { WebhookLoss } from '../../core/webhook-losses.js';
-import { WEBHOOK_LIMITS } from './limits.js';
+import { WEBHOOK_LIMITS } from '../write-keys/webhook-limits.js';
 
 export const LOSS_LIST_ID = `${HIDDEN_ID_PREFIX}webhook-losses`;
 const OTHER_KEYS = '*';

@@ -17,8 +17,8 @@ import type { Logger } from '../../ports/logger.js';
 import type { Report } from '../../ports/metrics.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { Random } from '../../ports/random.js';
-import { ANY, InnerContext, type ReservedStreams } from '../reserved-streams.js';
-import { WEBHOOK_LIMITS } from './limits.js';
+import { ANY, InnerContext, type ReservedStreams } from '../base/reserved-streams.js';
+import { WEBHOOK_LIMITS } from '../write-keys/webhook-limits.js';
 import { LOSS_LIST_ID, lossList, withLoss } from './loss-list.js';
 
 const CALL_MS_MAX = 2000;

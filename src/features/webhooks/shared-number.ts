@@ -18,15 +18,11 @@ import type { NodeReportResult } from '../../core/shop/reports.js';
 import { areConnected, contactIn, isLongNumber, NOBODY } from '../../core/shop/shared-numbers.js';
 import { isProvider } from '../../core/shop/vendors.js';
 import { idBesideLocalNumber } from '../../sources/person.js';
-import type { NodePeople } from '../identity/node-people.js';
+import type { NodePeople } from '../people/node-people.js';
+import type { DeliveredAccount, DeliveredCustomer } from '../reports/delivered-customer.js';
 import type { SalesParts } from '../reports/dependencies.js';
 import { reportProfile } from '../reports/report-profile.js';
-import type {
-  DeliveredAccount,
-  DeliveredCustomer,
-  DeliveryWarning,
-  DeliveryWrite,
-} from './vendors/delivery.js';
+import type { DeliveryWarning, DeliveryWrite } from './vendors/delivery.js';
 
 interface ProfileEvent {
   readonly type: string;

@@ -6,8 +6,8 @@
 import { LRUCache } from 'lru-cache';
 import { VENDOR_NAMES, VENDORS } from '../../core/shop/vendors.js';
 import type { Clock } from '../../ports/clock.js';
-import { TRACKING_LIMITS } from '../tracking/limits.js';
-import { WEBHOOK_LIMITS } from './limits.js';
+import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
+import { WEBHOOK_LIMITS } from '../write-keys/webhook-limits.js';
 import { type Delivery, headerOf } from './vendors/delivery.js';
 
 const UNREPEATED_SIGNATURES = VENDOR_NAMES.map((name) => VENDORS[name])

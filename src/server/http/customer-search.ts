@@ -2,7 +2,7 @@ import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
 import { type CustomerSearch, knownIdsOf } from '../../core/shop/possibly-related-customers.js';
-import { findAll, LINEARIZABLE } from '../../features/reserved-streams.js';
+import { findAll, LINEARIZABLE } from '../../features/base/reserved-streams.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 
 /** The lookups that find unlinked customers who may belong to a person. They run with the caller's rights. */

@@ -1,7 +1,7 @@
 /** The settings that libraries for browsers and apps load before they send. Both turn the vendor's telemetry off. */
 import type { IncomingMessage } from 'node:http';
 import { TLSSocket } from 'node:tls';
-import type { StoredKey } from '../../features/tracking/write-keys-aggregate.js';
+import type { StoredKey } from '../../features/write-keys/write-keys-aggregate.js';
 import { momentText } from '../../lib/time/moment.js';
 
 /** Returns settings that make Segment's library send its messages to the address from which it loaded them. */

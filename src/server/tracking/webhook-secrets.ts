@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { secretVariableOf } from '../../core/shop/write-keys.js';
-import { WEBHOOK_LIMITS } from '../../features/webhooks/limits.js';
+import { WEBHOOK_LIMITS } from '../../features/write-keys/webhook-limits.js';
 import type { Clock } from '../../ports/clock.js';
 
 export interface SecretSources {

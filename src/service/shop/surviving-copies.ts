@@ -1,6 +1,6 @@
 import { CALLS } from '../../api/calls.js';
 import type { CustomerStore, GetResult } from '../../core/customer-store.js';
-import type { ReadCopies } from '../../features/reserved-streams.js';
+import type { ReadCopies } from '../../features/base/reserved-streams.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';

@@ -4,7 +4,7 @@ import type { ReadCustomer } from '../../../src/core/customer-reading.js';
 import { customerModel } from '../../../src/core/model/index.js';
 import { UNDATED_AT_MS } from '../../../src/core/undated-time.js';
 import { IDENTITY_LIMITS } from '../../../src/features/identity/limits.js';
-import { NodePeople } from '../../../src/features/identity/node-people.js';
+import { NodePeople } from '../../../src/features/people/node-people.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
 import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { WEBHOOK_LIMITS } from '../../../src/features/webhooks/limits.js';
+import { WEBHOOK_LIMITS } from '../../../src/features/write-keys/webhook-limits.js';
 import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { type Hook, wooOrder } from '../../features/webhooks/connected-shop.js';
 import { CHANGED, EMAIL, PLACED } from '../../features/webhooks/payloads.js';

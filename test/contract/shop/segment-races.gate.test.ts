@@ -5,7 +5,7 @@ import type { AppendRequest, CallContext } from '../../../src/core/customer-stor
 import { createModel, customer } from '../../../src/core/model/index.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import type { Condition } from '../../../src/core/shop/segments.js';
-import { CHEAP_EVENTS_MAX } from '../../../src/features/reading/pinned-streams.js';
+import { CHEAP_EVENTS_MAX } from '../../../src/features/base/reading/pinned-streams.js';
 import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { anyCall } from '../../support/open-node.js';

@@ -12,8 +12,8 @@ import {
   restatedConsents,
 } from '../../../src/core/shop/profile/decide-consents.js';
 import type { StatedTimes } from '../../../src/core/shop/profile/facts.js';
-import { mergedOrder } from '../../../src/features/identity/merge-events.js';
-import { statedTimes } from '../../../src/features/profiles/stated-times.js';
+import { statedTimes } from '../../../src/features/identity/stated-times.js';
+import { mergedOrder } from '../../../src/features/person-reads/merge-events.js';
 
 const anySaying = fc.record({
   customerAt: fc.nat(2),

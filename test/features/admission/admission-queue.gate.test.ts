@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest';
 import type { AdmissionPlace } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { AdmissionQueue, type AdmissionRequest } from '../../../src/features/admission/admission-queue.js';
-import { CustomerLocks } from '../../../src/features/admission/customer-locks.js';
-import { ADMISSION_LIMITS } from '../../../src/features/admission/limits.js';
+import {
+  AdmissionQueue,
+  type AdmissionRequest,
+} from '../../../src/features/base/admission/admission-queue.js';
+import { CustomerLocks } from '../../../src/features/base/admission/customer-locks.js';
+import { ADMISSION_LIMITS } from '../../../src/features/base/admission/limits.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { ManualClock } from '../../support/manual-clock.js';
 

@@ -8,7 +8,7 @@ import { createModel } from '../../../src/core/model/model.js';
 import { activity } from '../../../src/core/shop/activity.js';
 import { customer } from '../../../src/core/shop/customer.js';
 import type { VendorName } from '../../../src/core/shop/vendors.js';
-import { ADMISSION_LIMITS } from '../../../src/features/admission/limits.js';
+import { ADMISSION_LIMITS } from '../../../src/features/base/admission/limits.js';
 import { NODE_METRIC_DEFINITIONS } from '../../../src/ports/node-metrics.js';
 import { MemoryBudget } from '../../../src/server/memory-budget.js';
 import { startTrackingServer } from '../../../src/server/tracking/tracking-server.js';

@@ -1,5 +1,5 @@
 import { onTestFinished } from 'vitest';
-import type { AdmissionQueue } from '../../../src/features/admission/admission-queue.js';
+import type { AdmissionQueue } from '../../../src/features/base/admission/admission-queue.js';
 
 /** Takes all places with calls that make progress, until the returned function is called. */
 export function occupy(queue: AdmissionQueue): () => void {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import type { NodePeople } from '../../../src/features/identity/node-people.js';
+import type { NodePeople } from '../../../src/features/people/node-people.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify } from '../../support/people.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';

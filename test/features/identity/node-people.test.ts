@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
+import { ANY } from '../../../src/features/base/reserved-streams.js';
 import { identity } from '../../../src/features/identity/aggregates.js';
 import { IDENTITY_LIMITS } from '../../../src/features/identity/limits.js';
-import type { NodePeople } from '../../../src/features/identity/node-people.js';
-import { ANY } from '../../../src/features/reserved-streams.js';
+import type { NodePeople } from '../../../src/features/people/node-people.js';
 import { collect } from '../../support/collect.js';
 import { anyCall } from '../../support/open-node.js';
 import { anIdentify } from '../../support/people.js';

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { LIMITS } from '../../../src/core/limits.js';
 import { createModel, customer, defineAggregate, z } from '../../../src/core/model/index.js';
-import { type HistoryRequest, MergedHistory } from '../../../src/features/identity/merged-history.js';
-import type { NodePeople } from '../../../src/features/identity/node-people.js';
+import type { NodePeople } from '../../../src/features/people/node-people.js';
+import { type HistoryRequest, MergedHistory } from '../../../src/features/person-reads/merged-history.js';
 import { utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { retain } from '../../support/job-rounds.js';

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { ANY } from '../../../src/features/base/reserved-streams.js';
 import { identity } from '../../../src/features/identity/aggregates.js';
-import { NodePeople } from '../../../src/features/identity/node-people.js';
-import { ANY } from '../../../src/features/reserved-streams.js';
+import { NodePeople } from '../../../src/features/people/node-people.js';
 import { anyCall } from '../../support/open-node.js';
 import { anOrder } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';

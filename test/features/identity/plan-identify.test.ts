@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import { type CustomerIdentity, identityOf } from '../../../src/features/identity/customer-identities.js';
-import { IDENTITY_LIMITS } from '../../../src/features/identity/limits.js';
 import {
   type Answers,
   type Facts,
   type Name,
   planIdentify,
   planName,
-} from '../../../src/features/identity/plan-identify.js';
+} from '../../../src/features/identify/plan-identify.js';
+import { type CustomerIdentity, identityOf } from '../../../src/features/identity/customer-identities.js';
+import { IDENTITY_LIMITS } from '../../../src/features/identity/limits.js';
 
 const REMOVED_AT_MS = 5000;
 const BEFORE = { occurredAtMs: REMOVED_AT_MS };

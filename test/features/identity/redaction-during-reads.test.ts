@@ -1,8 +1,8 @@
 /** Two readings pin a stream, and then it is redacted. The first caches what it reads afterwards, and the second uses that. */
 import { expect, it } from 'vitest';
-import { storedPerson } from '../../../src/features/identity/person-reading.js';
-import { withFacts } from '../../../src/features/reading/missing-fact.js';
-import type { Reading } from '../../../src/features/reading/reading.js';
+import { withFacts } from '../../../src/features/base/reading/missing-fact.js';
+import type { Reading } from '../../../src/features/base/reading/reading.js';
+import { storedPerson } from '../../../src/features/person-reads/person-reading.js';
 import { evaluate } from '../../../src/features/segments/evaluate.js';
 import type { FactSources } from '../../../src/features/segments/person-facts.js';
 import { type Predicate, parsePredicate } from '../../../src/features/segments/predicate.js';

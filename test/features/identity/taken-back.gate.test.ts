@@ -5,7 +5,7 @@ import type { Calls } from '../../../src/api/calls.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { IDENTITY_AGGREGATE } from '../../../src/core/reserved-names.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { NodePeople } from '../../../src/features/identity/node-people.js';
+import { NodePeople } from '../../../src/features/people/node-people.js';
 import { withReservedAggregates } from '../../../src/features/reserved-aggregates.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { BackedUpNode } from '../../support/backed-up-node.js';

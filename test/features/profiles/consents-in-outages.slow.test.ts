@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { ProposedEvent } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { CustomerState } from '../../../src/core/model/index.js';
-import { InnerContext } from '../../../src/features/reserved-streams.js';
+import { InnerContext } from '../../../src/features/base/reserved-streams.js';
 import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';
 import { anAppend, anEvent, eventsOf } from '../../support/store-requests.js';
 import { day, hook, SimulatedShop } from '../reports/simulated-shop.js';

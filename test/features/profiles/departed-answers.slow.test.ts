@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { StatedConsent } from '../../../src/core/shop/profile/decide.js';
-import { InnerContext } from '../../../src/features/reserved-streams.js';
+import { InnerContext } from '../../../src/features/base/reserved-streams.js';
 import { anyCall } from '../../support/open-node.js';
 import { anEvent } from '../../support/store-requests.js';
 import { openFeatureNode } from '../feature-node.js';

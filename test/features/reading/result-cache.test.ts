@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { CACHED_MS_MAX, ResultCache } from '../../../src/features/reading/result-cache.js';
+import { CACHED_MS_MAX, ResultCache } from '../../../src/features/base/reading/result-cache.js';
 import { HEAP_SHARE_BYTES } from '../../../src/lib/system/heap-budget.js';
 import { Cluster } from '../../scenarios/support/cluster.js';
 import { ManualClock } from '../../support/manual-clock.js';

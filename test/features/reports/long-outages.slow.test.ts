@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { customer } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { MARKS_PER_CUSTOMER_MAX } from '../../../src/features/reports/sale-marks.js';
+import { MARKS_PER_CUSTOMER_MAX } from '../../../src/features/identity/sale-marks.js';
 import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 import { shopifyOrder } from '../webhooks/connected-shop.js';

@@ -6,7 +6,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { REPEATS_MAX } from '../../../src/core/retry-budget.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { removalConflict } from '../../../src/core/stream/removal-guard.js';
-import { NodePeople } from '../../../src/features/identity/node-people.js';
+import { NodePeople } from '../../../src/features/people/node-people.js';
 import { listOrders } from '../../../src/features/reports/person-orders.js';
 import { Reporter } from '../../../src/features/reports/reporter.js';
 import { SaleWriter } from '../../../src/features/reports/sale-writer.js';

@@ -3,7 +3,7 @@ import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { ledgerOf } from '../../../src/core/shop/sales/ledger.js';
 import type { Metadata, SaleEvent } from '../../../src/core/shop/sales/report.js';
 import { viewsOf } from '../../../src/core/shop/sales/sales-view.js';
-import { saleOutline } from '../../../src/features/sale-outline.js';
+import { saleOutline } from '../../../src/features/base/sale-outline.js';
 
 type Stored = [customerId: string, type: string, data: object, atMs: number, metadata: Metadata];
 

@@ -8,7 +8,7 @@ import type { CustomerState } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import type { PersonRequest } from '../../../src/core/shop/people.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
-import { findAll } from '../../../src/features/reserved-streams.js';
+import { findAll } from '../../../src/features/base/reserved-streams.js';
 import { WebhookReceiver } from '../../../src/features/webhooks/webhook-receiver.js';
 import { RequestTrace } from '../../../src/lib/async/request-trace.js';
 import { parseJsonBytes } from '../../../src/lib/binary/bytes.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
-import { ModelFaults } from '../../../src/features/tracking/model-faults.js';
+import { ModelFaults } from '../../../src/features/write-keys/model-faults.js';
+import { TRACKING_LIMITS } from '../../../src/features/write-keys/tracking-limits.js';
 import { ManualClock } from '../../support/manual-clock.js';
 
 const keyOf = (name: string) => ({ name, digest: name, isBrowser: false, key: '', rate: 1, createdAtMs: 0 });

@@ -1,7 +1,7 @@
 /** Requests in the shapes that the official libraries send. libraries.process.test.ts runs those for JavaScript. */
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
+import { TRACKING_LIMITS } from '../../../src/features/write-keys/tracking-limits.js';
 import { postTracked, TrackedShop } from '../../support/tracked-shop.js';
 
 let shop: TrackedShop;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { NO_DESTINATION } from '../../../src/core/shop/destination-choices.js';
-import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
 import { choicesOfBatch } from '../../../src/features/tracking/message-choices.js';
+import { TRACKING_LIMITS } from '../../../src/features/write-keys/tracking-limits.js';
 
 it("allows no destination once the copies of a batch's integrations exceed their limit", () => {
   const body = { integrations: { ['n'.repeat(4000)]: true } };

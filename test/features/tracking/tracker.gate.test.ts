@@ -5,7 +5,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { createModel, customer } from '../../../src/core/model/index.js';
 import { REPEATS_MAX } from '../../../src/core/retry-budget.js';
 import { activity } from '../../../src/core/shop/activity.js';
-import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
+import { TRACKING_LIMITS } from '../../../src/features/write-keys/tracking-limits.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { anyCall } from '../../support/open-node.js';
 import { DAY_MS } from '../../support/segments.js';

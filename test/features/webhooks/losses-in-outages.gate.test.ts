@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
-import { WEBHOOK_LIMITS } from '../../../src/features/webhooks/limits.js';
+import { WEBHOOK_LIMITS } from '../../../src/features/write-keys/webhook-limits.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { MemoryCluster } from '../../support/memory-cluster.js';
 import { type Hook, shopifyOrder, wooOrder } from './connected-shop.js';

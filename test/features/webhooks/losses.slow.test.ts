@@ -3,7 +3,7 @@ import { PrometheusMetrics } from '../../../src/adapters/prometheus-metrics.js';
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { secretVariableOf } from '../../../src/core/shop/write-keys.js';
-import { WEBHOOK_LIMITS } from '../../../src/features/webhooks/limits.js';
+import { WEBHOOK_LIMITS } from '../../../src/features/write-keys/webhook-limits.js';
 import { NODE_METRIC_DEFINITIONS } from '../../../src/ports/node-metrics.js';
 import { MemoryBudget } from '../../../src/server/memory-budget.js';
 import { startTrackingServer } from '../../../src/server/tracking/tracking-server.js';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { WEBHOOK_LIMITS } from '../../../src/features/webhooks/limits.js';
 import { LostWebhooks } from '../../../src/features/webhooks/lost-webhooks.js';
+import { WEBHOOK_LIMITS } from '../../../src/features/write-keys/webhook-limits.js';
 import { ManualClock } from '../../support/manual-clock.js';
 import { anyCall, silentLogger } from '../../support/open-node.js';
 import { seededRandom } from '../../support/seeds.js';

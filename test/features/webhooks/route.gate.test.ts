@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connectAdmin, type WebhookSettings } from '../../../src/client/index.js';
-import { WEBHOOK_LIMITS } from '../../../src/features/webhooks/limits.js';
+import { WEBHOOK_LIMITS } from '../../../src/features/write-keys/webhook-limits.js';
 import { run } from '../../support/command-line.js';
 import { runAt } from '../../support/real-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';

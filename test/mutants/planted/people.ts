@@ -19,7 +19,7 @@ export const PEOPLE_BUGS: readonly PlantedBug[] = [
     name: 'an order from before the removal of its person brings the person back',
     patches: [
       insertAfter(
-        'src/features/identity/plan-identify.ts',
+        'src/features/identify/plan-identify.ts',
         'removedAtMs: number,\n): boolean {',
         'return true;',
       ),

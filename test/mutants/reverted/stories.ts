@@ -43,7 +43,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/inherited-suppression.test.ts',
     patches: [
       {
-        file: 'src/features/identity/plan-identify.ts',
+        file: 'src/features/identify/plan-identify.ts',
         find: 'isNew || isBare ? [naming, ...shared] : [naming]',
         replace: '[naming]',
       },
@@ -125,7 +125,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
       {
-        file: 'src/features/identity/removal-check.ts',
+        file: 'src/features/identify/removal-check.ts',
         find: '!isOnlyDevice || !isKnown(customer)',
         replace: 'true',
       },

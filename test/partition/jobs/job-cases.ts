@@ -4,7 +4,7 @@ import { customerHash } from '../../../src/core/hash.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { identity } from '../../../src/features/identity/aggregates.js';
-import { Marks, marksIndex } from '../../../src/features/reports/sale-marks.js';
+import { Marks, marksIndex } from '../../../src/features/identity/sale-marks.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../../src/features/segments/aggregates.js';
 import type { JobName } from '../../../src/partition/jobs.js';
 import { LEAVING, placeOrders, STAYING, tracesOf } from '../../scenarios/support/customers.js';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client/index.js';
 import { PAGE_INDEXES } from '../../../src/codec/journal-page.js';
-import { CACHED_MS_MAX } from '../../../src/features/reading/result-cache.js';
+import { CACHED_MS_MAX } from '../../../src/features/base/reading/result-cache.js';
 import { JOURNAL_ENTRIES_MAX } from '../../../src/partition/feed/change-journal.js';
 import { parseCustomerKey, parseStreamKey } from '../../../src/partition/rows/keys.js';
 import { ROW_KINDS } from '../../../src/partition/rows/row-kinds.js';

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin, customerDigest } from '../../../src/client/index.js';
 import { defineAggregate } from '../../../src/core/model/define-aggregate.js';
 import type { StartNodeOptions } from '../../../src/embedded.js';
-import { TRACKING_LIMITS } from '../../../src/features/tracking/limits.js';
+import { TRACKING_LIMITS } from '../../../src/features/write-keys/tracking-limits.js';
 import { collect } from '../../support/collect.js';
 import { run } from '../../support/command-line.js';
 import { TrackedShop } from '../../support/tracked-shop.js';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import Papa from 'papaparse';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Client, connect } from '../../../src/client/index.js';
-import { sourceOf } from '../../../src/features/webhooks/webhook-key.js';
+import { sourceOf } from '../../../src/features/write-keys/webhook-key.js';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import { RevisionSorter } from '../../../src/tools/import/read/rows/revision-sorter.js';
 import { collect } from '../../support/collect.js';

@@ -23,7 +23,9 @@ import { DISPUTE_UNDECIDED } from '../../../sources/ready/stripe-payments.js';
 import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../sources/record-events.js';
 import { occurrenceIn } from '../../../sources/record-time.js';
 import { presumedKind } from '../../identity/customer-identities.js';
-import type { DeliveredCustomer, DeliverySource, DeliveryWrite, Meaning } from './delivery.js';
+import type { DeliveredCustomer } from '../../reports/delivered-customer.js';
+import type { DeliverySource } from '../../write-keys/webhook-key.js';
+import type { DeliveryWrite, Meaning } from './delivery.js';
 import { newTableCheck } from './payload-size-limit.js';
 
 /** A payload as one record of an import. Its methods throw BadLine. */

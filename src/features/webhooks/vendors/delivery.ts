@@ -1,13 +1,9 @@
 /** What a vendor's webhook asks a node to do. docs/reference/webhook-vendors.md has the rules. */
 
-import type { Identifier, IdentifyRequest } from '../../../core/shop/people.js';
 import type { ProfileStatement } from '../../../core/shop/profile/decide.js';
 import type { BillingName } from '../../../core/shop/sales/buyer-names.js';
 import type { NewSaleEvent, Report } from '../../../core/shop/sales/report.js';
-import type { Contact } from '../../../core/shop/shared-numbers.js';
-import type { VendorNumber } from '../../../core/shop/vendor-customer-numbers.js';
-import type { VendorName } from '../../../core/shop/vendors.js';
-import type { Mapping } from '../../../sources/mapping.js';
+import type { DeliveredCustomer } from '../../reports/delivered-customer.js';
 
 /**
  * An undated deletion is dated this long after the order's stored report. A restoration is likewise dated after its own
@@ -21,33 +17,6 @@ export interface Delivery {
   readonly headers: Readonly<Record<string, string | string[] | undefined>>;
   /** The bytes as they arrived. */
   readonly body: Uint8Array;
-}
-
-/** What a write key says about its deliveries. */
-export interface DeliverySource {
-  readonly vendor: VendorName;
-  /** The same as an import's `--source`. Empty if the shop has no name. */
-  readonly shop: string;
-  /** Reads the topics that Ringfold does not know. */
-  readonly mapping?: Mapping | undefined;
-  /** Replaces the sender's URL as the scope of customer numbers, so that they outlast a change of that URL. */
-  readonly numberScope?: string | undefined;
-}
-
-/** An account at the vendor, as an import stores it and as an identifier. */
-export interface DeliveredAccount {
-  readonly number: VendorNumber;
-  readonly identifier: Identifier;
-  /** The time of registration. It matters only for a vendor whose sites each number their customers from 1. */
-  readonly registeredAtMs: number;
-  /** What the record says about the account's owner. A billing name is left out, because it may be somebody else's. */
-  readonly owner?: Contact;
-}
-
-export interface DeliveredCustomer extends IdentifyRequest {
-  readonly account?: DeliveredAccount | undefined;
-  /** For a buyer with only a phone number: the id under which an import without `--identify` stores that number's orders. */
-  readonly importedId?: string;
 }
 
 /** One write that a webhook asks for. Each can safely be repeated. */

@@ -1,6 +1,6 @@
 import { counted } from '../../../lib/text/printable.js';
 import { BadLine } from '../../../sources/bad-line.js';
-import { WEBHOOK_LIMITS } from '../limits.js';
+import { WEBHOOK_LIMITS } from '../../write-keys/webhook-limits.js';
 
 /**
  * Returns a check for the cells of one payload's table. A table takes memory for its rows times its columns, so a body

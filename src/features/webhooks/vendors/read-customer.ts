@@ -12,8 +12,9 @@ import { listCellsOf } from '../../../sources/customer-list-cells.js';
 import type { KeyedEvent } from '../../../sources/keyed-event.js';
 import { recordEventsOf } from '../../../sources/record-events.js';
 import { fieldWarning } from '../../profiles/warnings.js';
+import type { DeliveredCustomer } from '../../reports/delivered-customer.js';
 import { DeliveredRecord, plainEvent } from './delivered-record.js';
-import type { DeliveredCustomer, DeliveryWrite, Meaning } from './delivery.js';
+import type { DeliveryWrite, Meaning } from './delivery.js';
 import { type Content, type Payload, textIn } from './envelope.js';
 
 /** Reads a customer as a row of a dated list. Notes are no part of a statement, so only an import stores them. */

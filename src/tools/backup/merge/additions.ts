@@ -79,7 +79,7 @@ export function writeKeyAddition({ keyEvents }: Access): Addition {
 
 /**
  * Marks customers, so that the cluster compares their consents with the opt-outs of their addresses as soon as it opens.
- * `features/reports/sale-marks.ts` defines the event.
+ * `features/identity/sale-marks.ts` defines the event.
  */
 export async function* markAdditions(
   customerIds: AsyncIterable<string>,

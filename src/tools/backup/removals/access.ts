@@ -5,7 +5,7 @@ import type { StoredEvent } from '../../../core/customer-store.js';
 import { parseJsonBytes } from '../../../lib/binary/bytes.js';
 import { ACCOUNT } from '../format/manifest.js';
 
-/** An event of `$write-keys`, as `features/tracking/write-keys-aggregate.ts` defines them. */
+/** An event of `$write-keys`, as `features/write-keys/write-keys-aggregate.ts` defines them. */
 const KEY_EVENT = z.object({
   type: z.string(),
   data: z.looseObject({ name: z.string() }),

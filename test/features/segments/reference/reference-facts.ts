@@ -2,10 +2,10 @@
 import type { GetRequest, RecordedEvent } from '../../../../src/core/customer-store.js';
 import type { Aggregate } from '../../../../src/core/model/aggregate.js';
 import type { SalesView } from '../../../../src/core/shop/sales/sales-view.js';
+import type { Reading } from '../../../../src/features/base/reading/reading.js';
 import type { CustomerIdentity } from '../../../../src/features/identity/customer-identities.js';
-import type { PersonHistories } from '../../../../src/features/identity/person-histories.js';
-import { LinkedCustomers } from '../../../../src/features/identity/person-reading.js';
-import type { Reading } from '../../../../src/features/reading/reading.js';
+import type { PersonHistories } from '../../../../src/features/person-reads/person-histories.js';
+import { LinkedCustomers } from '../../../../src/features/person-reads/person-reading.js';
 import { parseJsonBytes } from '../../../../src/lib/binary/bytes.js';
 
 export interface FactSources {

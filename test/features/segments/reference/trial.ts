@@ -6,7 +6,7 @@ import type { Model } from '../../../../src/core/model/model.js';
 import type { ActivityState } from '../../../../src/core/shop/activity.js';
 import type { Condition } from '../../../../src/core/shop/segments.js';
 import { unconfirmedDeviceIds } from '../../../../src/features/identity/link-evidence.js';
-import { storedPerson } from '../../../../src/features/identity/person-reading.js';
+import { storedPerson } from '../../../../src/features/person-reads/person-reading.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../../../src/features/segments/aggregates.js';
 import { type Predicate, parsePredicate } from '../../../../src/features/segments/predicate.js';
 import { groupBy } from '../../../../src/lib/collections/group-by.js';
