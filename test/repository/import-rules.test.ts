@@ -116,6 +116,13 @@ describe('the import rules', () => {
     ['engines/raft/x.ts', "import '../../core/shop/customer.js'", 'does not import the shop'],
     ['codec/rows.ts', "import type { T } from '../core/shop/vendors.js'", 'does not import the shop'],
     ['core/shop/sales/sums.ts', 'const copy = { ...Object(data) };', 'uses Object(x)'],
+    [
+      'features/identity/links.ts',
+      "import '../profiles/warnings.js'",
+      'profiles builds on features/identity',
+    ],
+    ['features/base/x.ts', "import type { T } from '../reserved-aggregates.js'", 'builds on features/base'],
+    ['features/extra/x.ts', "import '../base/sale-event.js'", 'features/extra has no place'],
     ['extra/thing.ts', "import { x } from '../core/errors.js'", 'belongs to no layer'],
     ['core/hash.ts', "import { x } from './errors'", 'relative imports end in .js'],
     ['core/stream/time.ts', 'const now = Date.now();', 'uses Date: core is pure'],

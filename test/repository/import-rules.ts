@@ -68,6 +68,25 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   config: { layers: ['lib'], packages: ['zod'], builtins: false },
 };
 
+/** The parts of `features`, lowest first. Each may import only the parts before it. */
+export const FEATURE_LAYERS: readonly string[] = [
+  'base',
+  'identity',
+  'person-reads',
+  'identify',
+  'removal',
+  'profiles',
+  'people',
+  'reports',
+  'write-keys',
+  'tracking',
+  'webhooks',
+  'segments',
+  'directory',
+  'access-report',
+  'reserved-aggregates.ts',
+];
+
 /** The Raft algorithm is as pure as core, and has its rules. */
 const CONSENSUS = 'engines/raft/consensus/';
 
@@ -245,6 +264,7 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
   if (target.startsWith('codec/generated/') && layer !== 'codec') {
     return 'only src/codec imports generated code';
   }
+  if (layer === 'features' && targetLayer === layer) return brokenBetweenFeatures(path, target);
   if (COMPOSITION_ROOTS.includes(layer) || targetLayer === layer) return undefined;
   if (path.startsWith(CONSENSUS) && target.startsWith(CONSENSUS)) return undefined;
   if (COMPOSITION_ROOTS.includes(targetLayer)) return 'only a composition root imports another';
@@ -254,6 +274,14 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
   if (path.startsWith('tools/backup/') && ROW_FORMATS.test(target)) return undefined;
   const allowed = rule.layers.some((name) => name === targetLayer || `${name}.ts` === target);
   return allowed ? undefined : `${layer} may import from ${listed(rule.layers)} only`;
+}
+
+function brokenBetweenFeatures(path: string, target: string): string | undefined {
+  const [from, to] = [path.split('/')[1]!, target.split('/')[1]!];
+  const unknown = [from, to].find((part) => !FEATURE_LAYERS.includes(part));
+  if (unknown !== undefined) return `features/${unknown} has no place in FEATURE_LAYERS; give it one`;
+  const isLower = FEATURE_LAYERS.indexOf(to) <= FEATURE_LAYERS.indexOf(from);
+  return isLower ? undefined : `features/${to} builds on features/${from}, and not the other way round`;
 }
 
 function brokenByPackage(layer: string, rule: LayerRule, specifier: string): string | undefined {
