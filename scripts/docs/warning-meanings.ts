@@ -64,7 +64,7 @@ export const WARNING_MEANINGS: Readonly<Record<string, Readonly<Record<string, s
     'too-many-consents': 'The person has no room for a consent.',
     'too-many-tags': 'The person or the record has no room for a tag.',
     'too-many-traits': 'The person has no room for a trait.',
-    'withdrawal-overridden': 'A consent without `at` has overridden a withdrawal.',
+    'withdrawal-overridden': 'A stored consent without a date outweighs a withdrawal.',
     'withdrawal-stands': 'A consent stays withdrawn.',
   },
   tracking: {

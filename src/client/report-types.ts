@@ -69,7 +69,10 @@ export interface ReportedProfile {
   registeredAt?: Optional<Date | string>;
   /** Null deletes a trait. */
   traits?: Optional<TraitChanges>;
-  /** By purpose. `at` is when the customer decided, and `source` the form or text that was agreed to. */
+  /**
+   * By purpose. `at` is when the customer decided, and `source` the form or text that was agreed to. A consent without
+   * `at` may be a repeat, so it overrides a withdrawal only if this report's source has said no since.
+   */
   consents?: Optional<
     Record<string, boolean | { given: boolean; at?: Optional<Date | string>; source?: Optional<string> }>
   >;

@@ -36,7 +36,7 @@ const CAUSES = {
   'address-stays-listed':
     'The email address or phone number stays on mailing lists, because other customers have it too. To reach them, report the opt-out for each, or with `email` and without `customerId`. They keep these consents',
   'withdrawal-overridden':
-    'These consents are in force despite a withdrawal, because a later record gives them without `at`. If that record only repeats an old answer, report the withdrawal again without a time, and send `at` with each consent',
+    'These consents are in force despite a withdrawal, because a stored record gave them without a date. If that record only repeated an old answer, report the withdrawal again without a time',
   'consent-stands':
     'These consents stay in force, because this source has no answer from the customer, and it is unknown which source gave them. If the customer has opted out, report the withdrawal',
   'consent-overridden':

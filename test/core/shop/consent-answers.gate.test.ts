@@ -31,7 +31,7 @@ function mayMail(sayings: readonly Saying[]): boolean {
   const beats = (yes: Saying, no: Saying) => {
     if (no.source === yes.source) return no.atMs < yes.atMs;
     if (no.word === 'never asked') return true;
-    if (yes.word !== 'still yes') return no.atMs < yes.atMs;
+    if (yes.word === 'agreed') return no.atMs < yes.atMs;
     return noes.some(({ source, atMs }) => source === yes.source && no.atMs <= atMs && atMs < yes.atMs);
   };
   return sayings.filter(saysYes).some((yes) => noes.every((no) => beats(yes, no)));
@@ -106,7 +106,7 @@ it('gives the consent of the oracle after each statement, link and unlink', () =
           const doubts = consentDoubts(own, linked, statement).map(({ code }) => code);
           own.write(decideConsents(own, isConsentRepeat(own, statement) ? [] : linked, statement));
           said.push(step);
-          if (step.word === 'still yes' && !mayMail(saidIn(group))) {
+          if (saysYes(step) && step.word !== 'agreed' && !mayMail(saidIn(group))) {
             expect(isMailed(person)).toBe(false);
             if (saidIn(group).every((one) => saysYes(one) || one.atMs < step.atMs))
               expect(doubts).toEqual(['withdrawal-stands']);
@@ -211,6 +211,17 @@ it.for([
   say(optedOut, { source: 'mailer', word: 'opted out', atMs: 20 });
   restate([subscriber, optedOut]);
   expect(isMailed([subscriber, optedOut])).toBe(counts);
+});
+
+it('keeps the effect of a true that an earlier release has stored as a decision, and warns of it', () => {
+  const profile = new Profile();
+  const yes = statementOf({ customerAt: 0, source: 'shop', word: 'true', atMs: 50 });
+  const change = JSON.stringify(decideConsents(profile, [], yes));
+  profile.write(JSON.parse(change.replace('listed-yes', 'plain-yes')));
+  const no = statementOf({ customerAt: 0, source: 'mailer', word: 'opted out', atMs: 20 });
+  expect(consentDoubts(profile, [], no)).toMatchObject([{ code: 'withdrawal-overridden' }]);
+  profile.write(decideConsents(profile, [], no));
+  expect(isMailed([profile])).toBe(true);
 });
 
 it('leaves room for a newer field in a profile that is full of answers', () => {

@@ -143,7 +143,7 @@ it('an appended opt-out never causes a yes', async () => {
 });
 
 it('the command warns of an appended withdrawal that is older than the yes', async () => {
-  await report(20, true);
+  await report(20, { given: true, at: day(20) });
   const words = [
     (await connected.idOf({ email }))!,
     'consent-withdrawn',
@@ -192,13 +192,38 @@ it("warns if a repeated no ends another source's yes", async () => {
   expect(await webhookWarnings()).toContain('consent-overridden');
 });
 
-it('a plain true overrides a withdrawal with a warning, whichever arrives last', async () => {
-  expect(await report(1, true, { email, source: 'app' })).toEqual([]);
-  await report(10, false);
-  expect(await report(20, true, { email, source: 'app' })).toEqual(['withdrawal-overridden']);
-  expect(await report(15, false)).toContain('withdrawal-overridden');
+it.for([
+  ['id', 'a later time'],
+  ['id', 'no time'],
+  ['address', 'a later time'],
+  ['address', 'no time'],
+])("a repeated true leaves another source's opt-out by %s in force, with %s", async ([name, time]) => {
+  const customerId = `user-${number}`;
+  const when = time === 'no time' ? { asOf: undefined } : {};
+  const app = { customerId, email, source: 'app', ...when };
+  expect(await report(1, true, app)).toEqual([]);
+  await report(10, false, { ...(name === 'id' ? { customerId } : { email }), ...when });
+  expect(await report(20, true, app)).toEqual(['withdrawal-stands']);
+  expect(await isMailed()).toBe(false);
+
+  // The source has heard of the opt-out, so its next true is a new answer.
+  await report(21, false, app);
+  expect(await report(22, true, app)).toEqual([]);
   expect(await isMailed()).toBe(true);
-  expect(await report(21, { given: true, at: day(21) })).toEqual([]);
+});
+
+it.for(['id', 'address'])('a source that reports by %s can switch between false and true', async (name) => {
+  const app = { email, ...(name === 'id' && { customerId: `user-${number}` }), asOf: undefined };
+  for (const answer of [false, true, false, true, true]) {
+    expect(await report(1, answer, app)).toEqual([]);
+    expect(await isMailed()).toBe(answer);
+  }
+});
+
+it('a consent with its own time overrides the opt-out of another source', async () => {
+  await report(10, false);
+  expect(await report(21, { given: true, at: day(21) }, { email, source: 'app' })).toEqual([]);
+  expect(await isMailed()).toBe(true);
 });
 
 it.for(['before', 'after'])(
@@ -256,11 +281,11 @@ it.for([
   },
 );
 
-it('a link warns if it lets a plain true override a withdrawal', async () => {
+it("a plain true does not override a linked customer's withdrawal", async () => {
   await report(10, false);
   await report(20, true, { customerId: 'repeater', source: 'app' });
-  const { warnings } = await connected.shop.client.link('repeater', (await connected.idOf({ email }))!);
-  expect(warnings).toEqual([expect.stringContaining('despite a withdrawal')]);
+  await connected.shop.client.link('repeater', (await connected.idOf({ email }))!);
+  expect((await connected.person('repeater'))!.state!.consents[PURPOSE]).toHaveProperty('withdrawnAtMs');
 });
 
 it('an import of an export adds nothing to the answers', async () => {

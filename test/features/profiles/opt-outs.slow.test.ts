@@ -44,7 +44,11 @@ describe.for([{ options: [] }, { options: ['--identify'] }])('an import with $op
   it.for(Object.keys(files))('%s does not end a consent that was given since, if repeated', async (name) => {
     const opened = await openShop();
     await files[name]!(opened, ...options);
-    await opened.client.report({ source: 'app', customerId: 'u-2', profile: { consents: { [NEWS]: true } } });
+    await opened.client.report({
+      source: 'app',
+      customerId: 'u-2',
+      profile: { consents: { [NEWS]: { given: true, at: new Date() } } },
+    });
     const before = await opened.subscribed();
     expect(before).toContain('u-2');
     expect(await files[name]!(opened, ...options)).toMatchObject({ exitCode: 0 });
@@ -68,7 +72,11 @@ describe.for([{ options: [] }, { options: ['--identify'] }])('an import with $op
   it('warns of an undated opt-out that it has stored before a later consent', async () => {
     const { importWith, client } = await openShop(0);
     await importWith('undatedOptOuts', `Email,List\n${CLEO},news\n`, ...options);
-    await client.report({ source: 'app', email: CLEO, profile: { consents: { [NEWS]: true } } });
+    await client.report({
+      source: 'app',
+      email: CLEO,
+      profile: { consents: { [NEWS]: { given: true, at: new Date() } } },
+    });
     const { output } = await importWith('undatedOptOuts', `Email,List\n${CLEO},news\n`, ...options);
     expect(output).toContain('1 consent not withdrawn');
   });

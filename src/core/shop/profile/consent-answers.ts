@@ -11,8 +11,9 @@ import { hashedKey, type StatedTimes, type StoredFact, type StoredProfile, store
 /**
  * These names are stored in the keys of `$profile`.
  * - `yes`, `no`: a decision, at its own time.
- * - `plain-yes`: a report's `true` without `at`. It counts as a decision, although it may be a repeat.
- * - `listed-yes`, `listed-no`: the state in a list or webhook. The customer decided at some earlier time.
+ * - `listed-yes`: a consent without its own time. The customer decided at some earlier time, so it may be a repeat.
+ * - `listed-no`: likewise a refusal in a list or webhook.
+ * - `plain-yes`: a report's `true` without `at`, as releases before level 12 stored it. It counts as a decision.
  * - `unasked`: the source has no answer from the customer.
  */
 export type AnswerKind = 'yes' | 'plain-yes' | 'listed-yes' | 'no' | 'listed-no' | 'unasked';

@@ -28,7 +28,7 @@ export function consentDoubts(
   });
 }
 
-/** Returns the paths of a person's consents in which only a plain `true` beats another source's withdrawal. */
+/** Returns the paths of a person's consents in which only a stored `plain-yes` beats another source's withdrawal. */
 export function overriddenWithdrawals(profiles: readonly StoredProfile[]): string[] {
   return purposesOf(profiles)
     .filter((purpose) => mayRestOnRepeat(profiles.flatMap((one) => consentRecordOf(one, purpose).answers)))
@@ -48,14 +48,12 @@ function doubtOf({ answer, earlier, inherited }: ConsentCase): ConsentDoubt['cod
     if (later.some((other) => other.kind === 'no' || !isOthers(other))) return undefined;
     return later.some(isWithdrawal) ? 'consent-overridden' : 'withdrawal-stands';
   }
-  const isPlain = all.some(isWithdrawal) && after.every(({ kind }) => kind === 'plain-yes');
-  if ((isPlain && (before.length === 0 || isWithdrawal(answer))) || mayRestOnRepeat(all))
-    return 'withdrawal-overridden';
+  if (mayRestOnRepeat(all)) return 'withdrawal-overridden';
   const mayBeOwn = after.every(({ source, atMs }) => source === '' && atMs <= answer.atMs);
   return answer.kind === 'unasked' && mayBeOwn ? 'consent-stands' : undefined;
 }
 
-/** Whether the consent is in force, but would not be if each plain `true` were only a repeat. */
+/** Whether the consent is in force, but would not be if each `plain-yes` were only a repeat. */
 function mayRestOnRepeat(answers: readonly Answer[]): boolean {
   const asListed = answers.map(
     (one): Answer => (one.kind === 'plain-yes' ? { ...one, kind: 'listed-yes' } : one),

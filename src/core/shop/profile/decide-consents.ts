@@ -80,7 +80,7 @@ export function consentCases(
 function kindOf({ isGiven, atMs, basis }: StatedConsent): AnswerKind {
   if (basis === 'undated') return isGiven ? 'listed-yes' : 'listed-no';
   if (!isGiven) return basis === 'unasked' ? 'unasked' : 'no';
-  return atMs === undefined ? 'plain-yes' : 'yes';
+  return atMs === undefined ? 'listed-yes' : 'yes';
 }
 
 /** Returns the change for the customer that a statement is about. `restatedConsents` then orders the person's events. */

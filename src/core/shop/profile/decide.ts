@@ -83,7 +83,7 @@ export interface ProfileStatement {
 export interface StatedConsent {
   readonly purpose: string;
   readonly isGiven: boolean;
-  /** When the customer gave or withdrew the consent. Default: the statement's `asOfMs`. */
+  /** When the customer gave or withdrew the consent. Default: the statement's `asOfMs`, and a consent may be a repeat. */
   readonly atMs?: number | undefined;
   readonly evidence?: string | undefined;
   /** In a dated list or a webhook: whether the answer has a date of its own, or the customer has never answered. */

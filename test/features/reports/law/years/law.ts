@@ -97,18 +97,18 @@ async function liveThrough(shop: TrackedShop, trial: TownTrial, quarter: number)
 
 /** Delivers a message, and records the warnings that its sender or the key's operator gets for it. */
 async function send(shop: TrackedShop, trial: TownTrial, message: Message): Promise<void> {
-  const { tag, atMs } = message;
+  const { tag } = message;
   const input = render(message);
   const sentAtMs = Date.now();
   const codes = (await call(shop, trial, input)).split(' ');
-  // Reading a key's warnings is slow, and a punctual source with dated consents has no excuse anyway.
+  // Reading a key's warnings is slow, and a punctual source has no excuse anyway.
   if (input.kind !== 'report' && trial.journal.delayed.has(tag)) {
     const warnings = await shop.admin.writeKeys.warnings(input.kind === 'webhook' ? keyOf(input) : 'shop');
     const reasons = warnings.filter((one) => one.atMs >= sentAtMs).map(({ reason }) => reason);
     if (reasons.length > 0) trial.log.push(`  warns: ${reasons}`);
     codes.push(...reasons);
   }
-  trial.journal.warnings.push(...codes.map((code) => ({ tag, code, atMs })));
+  trial.journal.warnings.push(...codes.map((code) => ({ tag, code })));
 }
 
 async function importExport(shop: TrackedShop, trials: readonly TownTrial[], quarter: number): Promise<void> {

@@ -37,19 +37,19 @@ export interface Journal {
   /** A message about these humans has arrived late. */
   readonly delayed: Set<string>;
   /** The warnings that messages have caused on arrival. */
-  readonly warnings: { readonly tag: string; readonly code: string; readonly atMs: number }[];
+  readonly warnings: { readonly tag: string; readonly code: string }[];
 }
 
 export function faultsOf(town: Town, journal: Journal, sight: Sight): string[] {
   return town.humans
     .filter((human) => !isAnnouncedMixUp(town, journal, human))
     .flatMap((human) => [
-      ...consentFaults(town, journal, human, sight),
+      ...consentFaults(town, human, sight),
       ...identityFaults(town, journal, human, sight),
     ]);
 }
 
-/** The first exception: an address went to somebody else before the store heard of the change, and the store said so. */
+/** The exception: an address went to somebody else before the store heard of the change, and the store said so. */
 export function isAnnouncedMixUp({ handovers }: Town, { delayed, warnings }: Journal, human: Human): boolean {
   return handovers.some(
     ({ from, to }) =>
@@ -59,23 +59,11 @@ export function isAnnouncedMixUp({ handovers }: Town, { delayed, warnings }: Jou
   );
 }
 
-/** The second exception: the app has reported a plain `true` after the no, and the store said so. */
-function isAnnouncedOverride({ undated }: Town, { warnings }: Journal, human: Human): boolean {
-  return (
-    undated.includes('app') &&
-    human.accounts.app?.decision?.isYes === true &&
-    warnings.some(
-      ({ tag, code, atMs }) =>
-        tag === human.tag && code === 'withdrawal-overridden' && atMs >= human.decision!.atMs,
-    )
-  );
-}
-
-function consentFaults(town: Town, journal: Journal, human: Human, { mailingList }: Sight): string[] {
+function consentFaults(town: Town, human: Human, { mailingList }: Sight): string[] {
   const { tag, address, decision, accounts } = human;
   if (!decision?.isYes) {
     const isListed = mailingList.some(({ name, email }) => email === address || name === nameOf(tag));
-    return isListed && !isAnnouncedOverride(town, journal, human) ? [`${FAULTS.mailed}: ${tag}`] : [];
+    return isListed ? [`${FAULTS.mailed}: ${tag}`] : [];
   }
   // An empty list must not satisfy the law. A yes is beyond doubt if it has a time, was given for the present address,
   // and no system still says otherwise of the human or of that address.
