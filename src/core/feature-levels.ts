@@ -24,6 +24,8 @@ export const FEATURE_LEVELS = {
   leftOutKeys: 12,
   /** The checkpoint of shared totals records the range with which it began. */
   totalPools: 12,
+  /** An email address is claimed, restricted and indexed in its normal form alone. */
+  normalEmails: 12,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

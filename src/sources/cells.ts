@@ -24,12 +24,17 @@ export function textOf(cell: string): string {
     .trim();
 }
 
-/** Reads an id, a zip or a phone number, and undoes a spreadsheet's number formatting. @throws CellError */
-export function codeOf(text: string): string {
-  const plain = (TEXT_FORMULA.exec(text)?.[1] ?? text)
+/** Takes off what a spreadsheet puts around a code. */
+export function plainCode(text: string): string {
+  return (TEXT_FORMULA.exec(text)?.[1] ?? text)
     .replace(/^'/, '')
     .replace(/^(\d+)[.,]0$/, '$1')
     .trim();
+}
+
+/** Reads an id, a zip or a phone number, and undoes a spreadsheet's number formatting. @throws CellError */
+export function codeOf(text: string): string {
+  const plain = plainCode(text);
   if (FORMULA_ERROR.test(plain))
     throw new CellError('is the error of a formula: correct it in the spreadsheet');
   const parts = EXPONENT.exec(plain);

@@ -1,5 +1,6 @@
 import { normalEmail, normalPhone } from '../core/model/normal-forms.js';
 import { buyerNames } from '../core/shop/buyer-emails.js';
+import { isPlaceholderId } from '../core/shop/placeholder-ids.js';
 import { numberKindOf } from '../core/shop/vendor-customer-numbers.js';
 import { vendorOf } from '../core/shop/vendors.js';
 import { hexText, utf8Bytes } from '../lib/binary/bytes.js';
@@ -119,7 +120,10 @@ export function readPerson(
       cell('billingName') ||
       (named.name.endsWith('-customers') ? cell('name') : ''),
     // WooCommerce gives all guests the number 0.
-    number: number === '0' || (number !== customerId && !VENDOR_NUMBER.test(number)) ? '' : number,
+    number:
+      number === '0' || (number !== customerId && (!VENDOR_NUMBER.test(number) || isPlaceholderId(number)))
+        ? ''
+        : number,
     isNumberLocal: named.hasLocalNumbers,
     vendor,
     source,

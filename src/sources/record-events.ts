@@ -4,7 +4,8 @@
  * which columns make which events. The mappings in `ready/` also have code for what that language cannot express.
  *
  * Invariants:
- * - The code does no I/O. The events depend only on the record, the mapping and the file's formats.
+ * - The code does no I/O. The events depend only on the record, the mapping and the file's formats. Only the
+ *   customer id may depend on the store (`StoredId`).
  * - Every event has a key, from which its append id is derived. A released key must never change, or the next import
  *   would store the event again.
  * - Amounts are calculated with exact decimals or in whole minor units.
@@ -12,11 +13,12 @@
  *   is left out with a remark.
  */
 
-import { normalEmail } from '../core/model/normal-forms.js';
-import { isOfErasedBuyer } from '../core/shop/email-address.js';
+import { normalEmail, trimmed } from '../core/model/normal-forms.js';
+import { isEmail, isOfErasedBuyer } from '../core/shop/email-address.js';
+import { isPlaceholderId } from '../core/shop/placeholder-ids.js';
 import { shorten } from '../lib/text/shorten.js';
 import { BadLine } from './bad-line.js';
-import { codeOf, EMAIL } from './cells.js';
+import { codeOf, EMAIL, plainCode } from './cells.js';
 import { isList } from './customer-list-cells.js';
 import { evaluateMetadata, holds, type Item, type Scope } from './evaluate-mapping.js';
 import { partsOf } from './item-limits.js';
@@ -31,13 +33,23 @@ const SHOWN_MAX = 30;
 export const NO_CUSTOMER = 'without a customer';
 export const ERASED_BUYER = 'of a buyer whom the shop has erased';
 
+/** A webhook leaves the normal form to `identify`, which knows what is stored. */
+const asWritten: StoredId = (written) => written;
+
 export type RecordEvents =
   | { readonly customerId: string; readonly events: readonly KeyedEvent[]; readonly isRowOfList: boolean }
   /** `leftOut` is the reason, as a phrase that follows "3 rows". `events` are what the record would have produced. */
   | { readonly leftOut: string; readonly events: readonly KeyedEvent[] };
 
+/** Chooses a record's customer id, given as it is written and in its normal form, which is empty for a placeholder. */
+export type StoredId = (written: string, normal: string) => string;
+
 /** Returns a record's customer id and events, or the reason to leave it out. @throws BadLine */
-export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents {
+export function recordEventsOf(
+  scope: Scope,
+  chosen: NamedMapping,
+  storedId: StoredId = asWritten,
+): RecordEvents {
   const { record } = scope;
   const { mapping, sales } = chosen;
   const reason = chosen.reasonToLeaveOut?.(record);
@@ -46,7 +58,7 @@ export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents
   // language.
   if (sales !== undefined && isOfErasedBuyer(normalEmail(record.text('email'))))
     return { leftOut: ERASED_BUYER, events: readableEventsOf(scope, chosen) };
-  const customerId = customerIdOf(record, chosen);
+  const customerId = customerIdOf(record, chosen, storedId);
   if (customerId === '') return { leftOut: NO_CUSTOMER, events: readableEventsOf(scope, chosen) };
   if (chosen.vendor === undefined) checkOwnConsents(scope, mapping);
   else checkVendorAnswers(record, chosen);
@@ -58,11 +70,34 @@ export function recordEventsOf(scope: Scope, chosen: NamedMapping): RecordEvents
   return { customerId, events, isRowOfList };
 }
 
-/** Returns an empty string for a record without a customer. @throws BadLine */
-export function customerIdOf(record: MappedRecord, { mapping, sales }: NamedMapping): string {
+/**
+ * Returns the id in its normal form, or an empty string for a record without a customer. A placeholder counts as an
+ * empty cell.
+ * @throws BadLine
+ */
+export function customerIdOf(
+  record: MappedRecord,
+  { mapping, sales }: NamedMapping,
+  storedId: StoredId,
+): string {
+  const idIn = (text: string) => {
+    const written = addressOrCode(codeOf(text));
+    if (written === sales?.guestId) return written;
+    const id = isEmail(written) ? normalEmail(written) : trimmed(written);
+    return storedId(written, isPlaceholderId(id) ? '' : id);
+  };
   const remedy = 'a record belongs to one customer';
-  const customerId = record.agreed(mapping.customerId, (text) => addressOrCode(codeOf(text)), remedy) ?? '';
+  const withoutPlaceholders = (rest: MappedRecord, name: string) =>
+    rest.withCells(name, (text) => (isPlaceholderCell(text) && idIn(text) === '' ? '' : text));
+  const hasPlaceholder = record.cells(mapping.customerId)?.texts.some(isPlaceholderCell);
+  const usable = hasPlaceholder ? [mapping.customerId].flat().reduce(withoutPlaceholders, record) : record;
+  const customerId = usable.agreed(mapping.customerId, idIn, remedy) ?? '';
   return customerId === sales?.guestId ? '' : customerId;
+}
+
+/** A spreadsheet may have written the number 0 as `0.0` or `="0"`. */
+function isPlaceholderCell(text: string): boolean {
+  return isPlaceholderId(plainCode(text));
 }
 
 /** Extracts an email address in lower case from a text like `Ann <Ann.Lee@example.com>`. Other ids stay as they are. */

@@ -21,6 +21,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   addedAccounts: 1,
   encryptedLinks: 1,
   leftOutKeys: 1,
+  normalEmails: 3,
   returningEvents: 3,
   totalPools: 2,
   twoDisks: 2,

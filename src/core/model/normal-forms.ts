@@ -3,9 +3,38 @@
  * so a change here needs a new version of the index.
  */
 
-/** Addresses are compared like user names in RFC 8265: full-width letters as plain ones, in lower case, composed. */
+/**
+ * The address alone, with its domain in ASCII: `<mailto:Ana@Müller.example.>` is `ana@xn--mller-kva.example`. A domain
+ * that is no valid name stays as it is spelled.
+ */
 export function normalEmail(text: string): string {
+  if (PLAIN_EMAIL.test(text)) return text;
+  const spelled = spelledEmail(text);
+  if (PLAIN_EMAIL.test(spelled)) return spelled;
+  const visible = spelled.replace(HIDDEN_MARK, '').replace(STRAY_JOINERS, '').normalize('NFC');
+  const [, local, domain] = BARE_EMAIL.exec(BRACKETED_EMAIL.exec(visible)?.[1] ?? visible) ?? [];
+  if (local === undefined) return spelled;
+  const address = `${local}@${asciiDomain(domain!)}`.replace(ROOT_DOT, '');
+  return address.length > EMAIL_LENGTH_MAX ? spelled : address;
+}
+
+/**
+ * Folds an address like a user name in RFC 8265: full-width letters as plain ones, in lower case, composed. Stores from
+ * before level 12 have this form in their digests and ids.
+ */
+export function spelledEmail(text: string): string {
   return trimmed(withPlainWidth(text)).toLowerCase().normalize('NFC');
+}
+
+/** `URL` applies UTS #46 without its transitional rules, so `straße` and `strasse` stay two domains. */
+function asciiDomain(domain: string): string {
+  if (!INTERNATIONAL_DOMAIN.test(domain)) return domain;
+  try {
+    // The added label keeps `URL` from reading digits as an IP address.
+    return new URL(`http://${domain}.a`).hostname.slice(0, -'.a'.length) || domain;
+  } catch {
+    return domain;
+  }
 }
 
 /**
@@ -52,6 +81,17 @@ export function trimmedStart(text: string): string {
   return text.slice(start);
 }
 
+/** RFC 5321, section 4.5.3.1.3. */
+const EMAIL_LENGTH_MAX = 254;
+const PLAIN_EMAIL = /^[a-z0-9._+-]+@[a-z0-9.-]*[a-z0-9]$/;
+/** The two joiners are part of the spelling between letters of scripts such as Persian. */
+const HIDDEN_MARK = /(?![\u200c\u200d])\p{Cf}/gu;
+const STRAY_JOINERS = /(?<![^ -~])[\u200c\u200d]+|(?<![\u200c\u200d])[\u200c\u200d]+(?![^ -~])/g;
+const BRACKETED_EMAIL = /^[^<>@]*<([^<>]*)>\.?$/;
+const BARE_EMAIL = /^\s*(?:mailto:\s*)*(?!mailto:)([^\s<>@]+)@([^\s<>@]+)\s*$/;
+const ROOT_DOT = /(?<=[^.@])\.$/;
+/** It has none of the characters that `URL` would decode, or take for a port or a path. */
+const INTERNATIONAL_DOMAIN = /^(?=.*[^ -~])(?:[a-z0-9._-]|[^\0-~])+$/;
 const INVISIBLE = /[\s\p{Cf}]/u;
 const EXTENSION = /(?<=\d[ ).,;/-]{0,4})(?:x|ext\.?|extension|#)[ :=]{0,2}\d{1,10}\s*$/i;
 const ARABIC_DIGIT = /[\u0660-\u0669\u06f0-\u06f9]/g;

@@ -3,6 +3,7 @@
  * The times are computed from `customer` and `$profile`, so the rules also work on the data of earlier releases.
  */
 
+import { normalEmail } from '../model/normal-forms.js';
 import { UNDATED_AT_MS } from '../undated-time.js';
 import { REDACTED_EMAIL } from './profile/redaction-marks.js';
 
@@ -155,5 +156,5 @@ export function isUsedAfter({ address, first, end }: AddressPeriod, holder: Addr
  * had only others, because an import may have taken the id from a sale's contact.
  */
 export function isIdOwnAddress(customerId: string, profileAddresses: readonly string[]): boolean {
-  return profileAddresses.length === 0 || profileAddresses.includes(customerId);
+  return profileAddresses.length === 0 || profileAddresses.includes(normalEmail(customerId));
 }

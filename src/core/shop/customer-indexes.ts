@@ -1,6 +1,7 @@
 import { firstTextField } from '../../lib/json/first-text-field.js';
 import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
 import { RingfoldError } from '../errors.js';
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
 import { defineBuiltInIndex } from '../model/define-index.js';
 import {
@@ -8,6 +9,7 @@ import {
   normalEmail,
   normalOrderId,
   normalPhone,
+  spelledEmail,
   trimmed,
   trimmedStart,
 } from '../model/normal-forms.js';
@@ -17,14 +19,17 @@ import { customer } from './customer.js';
 import { nameKeys, selectNames, writtenName } from './name-keys.js';
 import { paymentKeysOf, REFERENCING_EVENTS } from './sales/payment-references.js';
 
-const emailIndex = defineBuiltInIndex({
-  name: 'email',
-  version: 2,
-  of: customer,
-  normalize: normalEmail,
-  keys: (state) => [state.profile.email],
-  events: ['registered', 'email-changed'],
-});
+function emailIndex(version: number, normalize: (text: string) => string): Index {
+  const index = defineBuiltInIndex({
+    name: 'email',
+    version,
+    of: customer,
+    normalize,
+    keys: (state) => [state.profile.email],
+    events: ['registered', 'email-changed'],
+  });
+  return { ...index, isEager: true, readsListedEventsOnly: true };
+}
 
 const phoneIndex = defineBuiltInIndex({
   name: 'phone',
@@ -92,7 +97,8 @@ export const nameIndex: Index = {
 
 /** The built-in indexes. When an index's keys change, add a new version with a `fromLevel` beside it. */
 export const customerIndexes: readonly Index[] = [
-  { ...emailIndex, isEager: true, readsListedEventsOnly: true },
+  emailIndex(2, spelledEmail),
+  { ...emailIndex(3, normalEmail), select: selectEmails, fromLevel: FEATURE_LEVELS.normalEmails },
   { ...phoneIndex, select: selectPhones, isEager: true, readsListedEventsOnly: true },
   { ...tagIndex, select: selectTags, shownKey: tagOf, readsListedEventsOnly: true },
   { ...orderIndex, isEager: true },
@@ -100,6 +106,12 @@ export const customerIndexes: readonly Index[] = [
   nameIndex,
   { ...paymentIndex, isEager: true },
 ];
+
+function selectEmails({ equals, ...parts }: KeySelection) {
+  // The dot of `ana@mail.` does not end the domain, so it must stay.
+  const part = (text: string) => normalEmail(text).replace(/\.?$/, (dot) => (text.endsWith('.') ? '.' : dot));
+  return selectKeys(mapTexts({ equals }, normalEmail), mapTexts(parts, part));
+}
 
 function selectPhones({ prefix, ...others }: KeySelection) {
   // Normalizing `ana` would leave an empty prefix, which matches every number.

@@ -18,6 +18,8 @@ export const REMOVED_RECORD = 'removed-record';
 export interface Identifier {
   readonly kind: string;
   readonly value: string;
+  /** Within a node: how an email address was given or stored, if that is not its normal form in `value`. */
+  readonly spelling?: string | undefined;
 }
 
 export interface IdentifyRequest {

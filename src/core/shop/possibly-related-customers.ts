@@ -88,12 +88,10 @@ export async function addressRivalry(
     identifiers.flatMap(({ kind, value }) => (kind === 'email' ? value : [])),
   );
   const own = await Promise.all(ownIds.map(async (id) => (await ownAddressOf(id)) || id));
-  const all = new Set([...own, ...held]);
+  const all = new Set([...own, ...held].map(normalEmail));
   const otherAddresses = [...all].filter((one) => one !== address && !isJunkEmail(one));
   if (otherAddresses.length === 0) return { otherAddresses, ownerIds: [] };
-  const otherIds = (await search.find({ kind: 'email', value: address })).filter(
-    (id) => !ownIds.includes(id),
-  );
+  const otherIds = (await search.find({ kind: 'email', value: email })).filter((id) => !ownIds.includes(id));
   const addresses = await Promise.all(otherIds.map(ownAddressOf));
   return { otherAddresses, ownerIds: otherIds.filter((_, at) => addresses[at] === address) };
 }

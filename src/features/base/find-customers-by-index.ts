@@ -9,6 +9,7 @@ import type { Identifier } from '../../core/shop/people.js';
 import { paymentKeys } from '../../core/shop/sales/payment-references.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import { type SearchKeys, searchKeysOf } from '../../core/shop/sales/search-keys.js';
+import { emailSpellings } from '../../lib/network/email-spellings.js';
 import type { FeatureCalls } from './reserved-streams.js';
 
 /**
@@ -99,7 +100,26 @@ async function search(
 /** Finds the reachable customers whose profiles have an email address or a phone number. @throws as `searchHolders` */
 export async function searchProfiles(
   parts: SearchParts,
-  { kind: index, value: equals }: Identifier,
+  { kind, value, spelling }: Identifier,
+  countMax: number,
+  context: CallContext,
+): Promise<HolderSearch> {
+  // Until the index's new version is complete, each spelling of an address has a key of its own.
+  const keys = kind === 'email' ? emailSpellings(value, spelling) : [value];
+  if (keys.length === 1) return await searchKey(parts, kind, value, countMax, context);
+  const searches = await Promise.all(keys.map((key) => searchKey(parts, kind, key, countMax, context)));
+  return {
+    customerIds: [...new Set(searches.flatMap(({ customerIds }) => customerIds))],
+    lacksIndex: searches.some(({ lacksIndex }) => lacksIndex),
+    hasMore: searches.some(({ hasMore }) => hasMore),
+    missing: searches.find(({ missing }) => missing !== undefined)?.missing,
+  };
+}
+
+async function searchKey(
+  parts: SearchParts,
+  index: string,
+  equals: string,
   countMax: number,
   context: CallContext,
 ): Promise<HolderSearch> {

@@ -64,8 +64,9 @@ export async function search(parts: CallerParts, text: string, context: CallCont
   };
   // Finds a customer by an email identifier. The list shows such an address even if no profile, and so no index, has
   // it.
-  const byIdentifier = async (key: string): Promise<SearchMatch[]> => {
-    const who = { kind: 'email', value: key };
+  const byIdentifier = async (address: string): Promise<SearchMatch[]> => {
+    const key = normalEmail(address);
+    const who = { kind: 'email', value: address };
     const { customers, personId } = await calls.getPerson({ who, aggregateType: 'customer' }, context);
     const holder = customers.find(({ identifiers }) => identifiers.some(({ value }) => value === key));
     const customerId = holder?.customerId ?? personId;
@@ -80,7 +81,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
   const outcomes = await Promise.allSettled([
     ...texts.flatMap((customerId) => model.aggregates.map(({ type }) => byId(customerId, type))),
     ...keys.flatMap((equals) => indexes.map((index) => byKey(index, { equals }))),
-    ...(bare.includes('@') ? [byIdentifier(normalEmail(bare))] : []),
+    ...(bare.includes('@') ? [byIdentifier(bare)] : []),
     ...indexes.flatMap((index) =>
       spellingsFor(index, bare)
         .filter((spelling) => spelling !== bare)

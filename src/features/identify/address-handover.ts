@@ -76,7 +76,7 @@ export class AddressHandover {
     this.#services = services;
     this.#request = request;
     this.#use = use;
-    this.#address = { kind: EMAIL, value: use.address.value };
+    this.#address = { kind: EMAIL, value: use.address.value, spelling: use.address.spelling };
     this.#atMs = request.asOfMs ?? request.occurredAtMs ?? Number.POSITIVE_INFINITY;
     this.#context = context;
   }
@@ -269,7 +269,7 @@ export class AddressHandover {
     const chosen = side.find(({ customerId }) => customerId === value) ?? side[0]!;
     if (!handoversOf(chosen, value).includes(untilMs)) {
       const former = await ensureIdentity(this.#services, chosen, this.#context);
-      const data = { ...this.#address, reason: 'address-passed-on', untilMs } as const;
+      const data = { kind: EMAIL, value: this.#address.value, reason: 'address-passed-on', untilMs } as const;
       const change = { events: [{ type: 'refused', data }] as const, expected: unchanged(former) };
       if ((await streams.append(former.customerId, identity, change, this.#context)) === undefined)
         return false;

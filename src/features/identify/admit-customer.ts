@@ -110,7 +110,7 @@ function take(
   name: UsableName,
   claimant: Claimant,
 ): Promise<CustomerIdentity> {
-  return services.claims.take({ kind: name.kind, value: name.value }, name, claimant, context, name.lookup);
+  return services.claims.take(name, name, claimant, context, name.lookup);
 }
 
 /** @param open the names that the subject has not got with its first entry */

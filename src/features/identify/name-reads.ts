@@ -42,10 +42,10 @@ export function screened(names: readonly ReadName[]): { usable: UsableName[]; re
   const usable: UsableName[] = [];
   const refused: Refusal[] = [];
   for (const { identifier, stored } of names) {
-    const { kind, value } = identifier;
+    const { kind, value, spelling } = identifier;
     if (stored === undefined) refused.push({ kind, value, reason: 'junk' });
     else if (stored.restriction.isBlocked) refused.push({ kind, value, reason: 'blocked' });
-    else usable.push({ kind, value, lookup: stored.lookup, ...stored.restriction });
+    else usable.push({ kind, value, spelling, lookup: stored.lookup, ...stored.restriction });
   }
   return { usable, refused };
 }
@@ -95,7 +95,7 @@ export class NameReads {
     // A dry run needs few of the further reads, and an import's addresses are often ids.
     if (isDryRun || isImported) return { identifier, stored: await inspecting };
     const mayBeId = kind === EMAIL && value !== customerId;
-    const addressOfId = mayBeId ? startedEarly(addresses.addressOfId(value, this.#context)) : undefined;
+    const addressOfId = mayBeId ? startedEarly(addresses.addressOfId(identifier, this.#context)) : undefined;
     const stored = await inspecting;
     stored.lookup.addressOfId = addressOfId;
     // The other holders are read in their turn, because the attempt's earlier links may change them.

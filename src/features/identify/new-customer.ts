@@ -14,7 +14,7 @@ import { type Beginning, identity, type LinkHalf } from '../identity/aggregates.
 import type { StoredClaim } from '../identity/claim-lookup.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { type Claimant, completionOf, unlessTooLate } from '../identity/identifier-claims.js';
-import { ANONYMOUS, CUSTOMER_ID, EMAIL } from '../identity/identifiers.js';
+import { ANONYMOUS, CUSTOMER_ID, EMAIL, withNormalEmails } from '../identity/identifiers.js';
 import { isFreeDevice, type LinkRecord } from '../identity/links.js';
 import { type Attempt, attachAll, beginningOf, newClaimant, type Written } from './admit-customer.js';
 import type { UsableName } from './name-reads.js';
@@ -141,7 +141,7 @@ async function stakeClaim(
   name.lookup.invalidate();
   const claim = await services.claims.stake(name.lookup, name, claimant, context);
   if (claim !== undefined) removalCheck.recordBegun(claimant.customerId);
-  return claim && { identifier: name, claim };
+  return claim && { identifier: name.lookup.claimedAs, claim };
 }
 
 async function finish({ services, context }: Attempt, stake: Stake | undefined) {
@@ -196,6 +196,8 @@ async function appendFirstEntry(
   const revision = await streams.append(customerId, identity, change, context).catch(unlessTooLate);
   // Another caller may have appended the same events to an identity that had begun.
   if (revision !== events.length - 1) return undefined;
-  const identifiers = events.flatMap(({ type, data }) => (type === 'identifier-added' ? [data] : []));
+  const identifiers = withNormalEmails(
+    events.flatMap(({ type, data }) => (type === 'identifier-added' ? [data] : [])),
+  );
   return { ...identity.initial, ...beginning, identifiers, links, customerId, revision };
 }

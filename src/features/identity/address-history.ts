@@ -1,6 +1,8 @@
 /** Reads when customers had which email address. It reads whole streams, so callers make cheaper checks first. */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import {
   type AddressHistory,
@@ -15,8 +17,9 @@ import { EMAIL_FIELD, earlierAddressKey } from '../../core/shop/profile/earlier-
 import { timeKeyOf } from '../../core/shop/profile/facts.js';
 import { STATING_EVENTS } from '../../core/shop/sales/report.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import { emailSpellings } from '../../lib/network/email-spellings.js';
 import type { CustomerIdentity } from './customer-identities.js';
-import { EMAIL } from './identifiers.js';
+import { EMAIL, isAddressId } from './identifiers.js';
 import { addressIn } from './own-email-addresses.js';
 import type { IdentityServices } from './services.js';
 import { statedTimes } from './stated-times.js';
@@ -46,7 +49,7 @@ async function historyOf(
   const changes: AddressStatement[] = [];
   const sales: Times[] = [];
   const accountSalesMs = new Set<number>();
-  const standIns = new Set([customerId]);
+  const standIns = new Set([isAddressId(customerId) ? normalEmail(customerId) : customerId]);
   let firstSale: Times | undefined;
   for await (const event of services.streams.events(customerId, customerAggregate, context)) {
     const times = { atMs: event.occurredAtMs, recordedAtMs: event.recordedAtMs };
@@ -92,7 +95,9 @@ async function withStatedTimes(
   if (changes.length === 0) return [];
   const byEventTime = new Map<unknown, AddressStatement>(changes.map((change) => [change.atMs, change]));
   const keys = new Map(
-    [...given, ...changes.map(({ address }) => address)].map((one) => [earlierAddressKey(one), one]),
+    [...given, ...changes.map(({ address }) => address)].flatMap((one) =>
+      emailSpellings(one).map((spelling) => [earlierAddressKey(spelling), one] as const),
+    ),
   );
   const late: AddressStatement[] = [];
   const statements = new Map(changes.map((change): [AddressStatement, AddressStatement[]] => [change, []]));

@@ -36,7 +36,7 @@ export class AddressOptOuts {
   async inForce(addresses: readonly Identifier[], context: CallContext): Promise<Withdrawal[]> {
     const all = await Promise.all(
       addresses.map(async (address) => {
-        const rules = await this.#rulesOf(address, context);
+        const rules = await this.#rulesAt(this.#services.hiddenIds.of(address), context);
         const optOuts = rules.flatMap((rule) => Object.entries(rule.optOuts ?? {}));
         return ofPresentOwner(
           optOuts.map(([purpose, atMs]) => ({ purpose, atMs })),
@@ -60,26 +60,25 @@ export class AddressOptOuts {
     const { streams, hiddenIds, drops } = this.#services;
     const stores = !isDryRun && !isJunk(address);
     await (stores ? hiddenIds.loadOrCreate(context) : hiddenIds.load(context));
-    const rules = await this.#rulesOf(address, context);
-    const kept = rules[0]?.optOuts ?? {};
-    const events = optOuts
-      .filter(({ purpose, atMs }) => atMs > (ownField(kept, purpose) ?? Number.NEGATIVE_INFINITY))
-      .map(({ purpose, atMs }) => ({ type: 'opted-out', data: { purpose, atMs } }) as const);
-    if (stores && events.length > 0) {
-      await streams.append(hiddenIds.of(address)[0]!, restriction, { events, expected: ANY }, context);
+    const ids = hiddenIds.of(address);
+    const rules = await this.#rulesAt(ids, context);
+    for (const id of stores ? hiddenIds.toRestrict(address) : []) {
+      const kept = rules[ids.indexOf(id)]?.optOuts ?? {};
+      const events = optOuts
+        .filter(({ purpose, atMs }) => atMs > (ownField(kept, purpose) ?? Number.NEGATIVE_INFINITY))
+        .map(({ purpose, atMs }) => ({ type: 'opted-out', data: { purpose, atMs } }) as const);
+      if (events.length === 0) continue;
+      await streams.append(id, restriction, { events, expected: ANY }, context);
       const purposes = new Set([...Object.keys(kept), ...optOuts.map(({ purpose }) => purpose)]);
       if (purposes.size > CUSTOMER_STATE_LIMITS.purposesMax) drops.record('withdrawals');
     }
     return handoversIn(rules);
   }
 
-  /** Returns one for each digest key. */
-  #rulesOf(address: Identifier, context: CallContext): Promise<Restriction[]> {
-    const { streams, hiddenIds } = this.#services;
+  #rulesAt(ids: readonly string[], context: CallContext): Promise<Restriction[]> {
+    const { streams } = this.#services;
     return Promise.all(
-      hiddenIds
-        .of(address)
-        .map(async (id) => (await streams.get(id, restriction, context))?.state ?? restriction.initial),
+      ids.map(async (id) => (await streams.get(id, restriction, context))?.state ?? restriction.initial),
     );
   }
 }

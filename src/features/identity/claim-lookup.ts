@@ -1,9 +1,16 @@
+import type { Identifier } from '../../core/shop/people.js';
 import type { Revised } from '../base/reserved-streams.js';
 import type { Claim } from './aggregates.js';
 import type { CustomerIdentity } from './customer-identities.js';
 
 export interface StoredClaim extends Revised<Claim> {
   readonly hiddenId: string;
+}
+
+/** A customer whose id is an email address, and the address in its profile, which is empty if it has none. */
+export interface AddressOfId {
+  readonly customerId: string;
+  readonly email: string;
 }
 
 interface ClaimReader {
@@ -14,18 +21,21 @@ interface ClaimReader {
 
 /** Reads an identifier's claim and its holder once, for all steps of a call. */
 export class ClaimLookup {
-  /** The ids of the identifier's hidden customers, one for each digest key. */
+  /** The result of `HiddenIds.of`. */
   readonly hiddenIds: readonly string[];
+  /** The identifier as a claim in the first hidden customer stores it. */
+  readonly claimedAs: Identifier;
   /** Whether this call has found that no customer holds the email address by having it as its id. */
   lacksHolderById = false;
-  /** The address in the profile of the customer whose id is this email address, once this call has read it. */
-  addressOfId: Promise<string | undefined> | undefined;
+  /** The customer whose id is this email address, once this call has read it. */
+  addressOfId: Promise<AddressOfId | undefined> | undefined;
   readonly #reader: ClaimReader;
   #isFirst = true;
   #claim: Promise<StoredClaim | undefined> | undefined;
   #holder: Promise<CustomerIdentity | undefined> | undefined;
 
-  constructor(hiddenIds: readonly string[], reader: ClaimReader) {
+  constructor(hiddenIds: readonly string[], claimedAs: Identifier, reader: ClaimReader) {
+    this.claimedAs = claimedAs;
     this.hiddenIds = hiddenIds;
     this.#reader = reader;
   }

@@ -9,6 +9,7 @@ import type { Presence } from '../base/reading/reading.js';
 import type { Readings } from '../base/reading/readings.js';
 import { ANY, type ReservedStreams, type Revised } from '../base/reserved-streams.js';
 import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
+import { withNormalEmails } from './identifiers.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 /** A customer with its `$identity` state. */
@@ -144,10 +145,10 @@ export function identityOf(customerId: string, found: Revised<IdentityState> | u
     sinceMs,
     removedAtMs,
     isIdentified,
-    identifiers,
+    identifiers: withNormalEmails(identifiers),
     links,
     apart,
-    refusals,
+    refusals: withNormalEmails(refusals),
   };
 }
 

@@ -2,9 +2,10 @@ import type { CallContext } from '../../core/customer-store.js';
 import type { Identifier } from '../../core/shop/people.js';
 import type { ReservedStreams } from '../base/reserved-streams.js';
 import { identity } from './aggregates.js';
-import type { ClaimLookup } from './claim-lookup.js';
+import type { AddressOfId, ClaimLookup } from './claim-lookup.js';
 import { areLinked, type CustomerIdentity, halfOf, handoversOf } from './customer-identities.js';
 import { type EnsureIdentityServices, ensureIdentity } from './ensure-identity.js';
+import { spellingsOf } from './hidden-customer-ids.js';
 import { CUSTOMER_ID, EMAIL, isAddressId } from './identifiers.js';
 import type { Links } from './links.js';
 import type { OwnAddresses } from './own-email-addresses.js';
@@ -53,13 +54,17 @@ export class EmailCustomerIds {
   }
 
   /**
-   * Returns the email address in the profile of the customer with this id, which is empty if it has none. Undefined if
-   * there is no profile. Activity alone is not enough, because a browser's key can store it under any id.
+   * Finds the customer whose id is a spelling of the address, and prefers the given one. Undefined if none has a
+   * profile. Activity alone is not enough, because a browser's key can store it under any id.
    */
-  async addressOfId(address: string, context: CallContext): Promise<string | undefined> {
-    return isAddressId(address)
-      ? (await this.#services.ownAddresses.inProfile(address, context))?.address
-      : undefined;
+  async addressOfId(address: Identifier, context: CallContext): Promise<AddressOfId | undefined> {
+    const ids = spellingsOf(address);
+    for (const customerId of address.spelling ? new Set([address.spelling, ...ids]) : ids) {
+      const profile =
+        isAddressId(customerId) && (await this.#services.ownAddresses.inProfile(customerId, context));
+      if (profile) return { customerId, email: profile.address };
+    }
+    return undefined;
   }
 
   /** Returns the customer whose id entitles it to the address, whether or not another one has the claim. */
@@ -70,10 +75,11 @@ export class EmailCustomerIds {
   ): Promise<CustomerIdentity | undefined> {
     const { kind, value } = address;
     if (kind !== EMAIL) return undefined;
-    const reading = lookup?.addressOfId ?? this.addressOfId(value, context);
+    const reading = lookup?.addressOfId ?? this.addressOfId(address, context);
     if (lookup) lookup.addressOfId = reading;
-    const email = await reading;
-    const customer = email === '' || email === value ? await this.#unrestricted(address, context) : undefined;
+    const named = await reading;
+    if (named === undefined || (named.email !== '' && named.email !== value)) return undefined;
+    const customer = await this.#unrestricted(address, named.customerId, context);
     return customer && handoversOf(customer, value).length === 0 ? customer : undefined;
   }
 
@@ -83,19 +89,24 @@ export class EmailCustomerIds {
     context: CallContext,
     lookup: ClaimLookup,
   ): Promise<CustomerIdentity | undefined> {
-    lookup.addressOfId ??= this.addressOfId(address.value, context);
-    const email = await lookup.addressOfId;
-    return email && email !== address.value ? await this.#unrestricted(address, context) : undefined;
+    lookup.addressOfId ??= this.addressOfId(address, context);
+    const named = await lookup.addressOfId;
+    return named?.email && named.email !== address.value
+      ? await this.#unrestricted(address, named.customerId, context)
+      : undefined;
   }
 
   /** Returns the customer whose id is the address, unless a block, a removal or a release has taken that away. */
-  async #unrestricted(address: Identifier, context: CallContext): Promise<CustomerIdentity | undefined> {
+  async #unrestricted(
+    address: Identifier,
+    customerId: string,
+    context: CallContext,
+  ): Promise<CustomerIdentity | undefined> {
     const { identities, claims } = this.#services;
-    const { value } = address;
     const [customer, ...restrictions] = await Promise.all([
-      identities.read(value, context),
+      identities.read(customerId, context),
       claims.restrictionOf(address, context),
-      claims.restrictionOf({ kind: CUSTOMER_ID, value }, context),
+      claims.restrictionOf({ kind: CUSTOMER_ID, value: customerId }, context),
     ]);
     if (restrictions.some(({ isBlocked, removedAtMs }) => isBlocked || removedAtMs > customer.removedAtMs))
       return undefined;
@@ -108,27 +119,29 @@ export class EmailCustomerIds {
    * @throws CUSTOMER_REMOVED
    */
   async settle(
-    { kind, value }: Identifier,
+    address: Identifier,
     context: CallContext,
-    lookup = this.#services.claims.lookUp({ kind, value }, context),
+    lookup = this.#services.claims.lookUp(address, context),
   ): Promise<string[]> {
     const { identities, claims, links } = this.#services;
-    const address = { kind, value };
+    const { value } = address;
     const claimant = await lookup.holder();
     if (claimant?.customerId === value) return [];
     if (claimant && halfOf(claimant, value) && areLinked(claimant, await identities.read(value, context)))
       return [];
     const named = await this.#holderById(address, context, lookup);
     if (named === undefined) return [];
+    const namedId = named.customerId;
+    if (claimant && (claimant.customerId === namedId || areLinked(claimant, named))) return [];
     const restriction = await claims.restrictionOf(address, context);
     if (restriction.isBlocked || restriction.removedAtMs > named.removedAtMs) return [];
     lookup.invalidate();
     await ensureIdentity(this.#services, named, context);
     const { customerId } =
-      claimant ?? (await claims.take(address, restriction, { customerId: value }, context));
-    if (customerId === value) return [];
-    return (await links.join(customerId, value, SAME_ADDRESS, context)) === 'linked'
-      ? [customerId, value]
+      claimant ?? (await claims.take(address, restriction, { customerId: namedId }, context));
+    if (customerId === namedId) return [];
+    return (await links.join(customerId, namedId, SAME_ADDRESS, context)) === 'linked'
+      ? [customerId, namedId]
       : [];
   }
 

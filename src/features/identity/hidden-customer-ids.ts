@@ -1,11 +1,15 @@
 import { createHmac } from 'node:crypto';
 import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import type { Identifier } from '../../core/shop/people.js';
+import { emailSpellings, unicodeEmail } from '../../lib/network/email-spellings.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
 import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '../base/reserved-streams.js';
 import { digestKeys } from './aggregates.js';
+import { EMAIL } from './identifiers.js';
 
 const KEYS_ID = `${HIDDEN_ID_PREFIX}digest-keys`;
 /** How long a node caches the digest keys. Existing keys never change, but an import can add one. */
@@ -13,6 +17,15 @@ const REFRESH_MS = 1000;
 const REFRESH_TIMEOUT_MS = 250;
 /** 128 bits in base 64. */
 const DIGEST_LENGTH = 22;
+
+export interface HiddenIdsEnvironment {
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Absent: the keys of the digests can be read only from their owner. */
+  readonly readCopies?: ReadCopies;
+  /** Absent: all nodes have this release. */
+  readonly featureLevel?: () => number;
+}
 
 /** Names the hidden customer of an identifier by a keyed digest, so that no address is in a key or outlives a removal. */
 export class HiddenIds {
@@ -23,8 +36,10 @@ export class HiddenIds {
   private keys: readonly string[] = [];
   private refreshAtMs = 0;
   private refreshing: Promise<void> | undefined;
+  readonly #featureLevel: () => number;
 
-  constructor(streams: ReservedStreams, clock: Clock, random: Random, readCopies?: ReadCopies) {
+  constructor(streams: ReservedStreams, { clock, random, readCopies, featureLevel }: HiddenIdsEnvironment) {
+    this.#featureLevel = featureLevel ?? (() => FEATURE_LEVELS.normalEmails);
     this.readCopies = readCopies;
     this.streams = streams;
     this.clock = clock;
@@ -55,14 +70,43 @@ export class HiddenIds {
   }
 
   /**
-   * Returns the ids of the identifier's hidden customers, one for each digest key. New claims and restrictions go to
-   * the first.
+   * Returns the ids of the identifier's hidden customers, one for each digest key. A digest cannot be converted, so an
+   * email address has them for each spelling that may be stored. A new claim goes to the first.
    */
-  of({ kind, value }: Identifier): string[] {
+  of(identifier: Identifier): string[] {
+    const { kind, value } = identifier;
+    if (kind !== EMAIL) return this.ofExactly(kind, value);
+    const spellings = spellingsOf(identifier);
+    if (spellings.length === 1) return this.ofExactly(kind, value);
+    const ordered = new Set([this.claimedAs(identifier).value, ...spellings]);
+    return [...ordered].flatMap((one) => this.ofExactly(kind, one));
+  }
+
+  /** Returns the identifier as a new claim stores it. An older node looks for a domain only as it was spelled. */
+  claimedAs({ kind, value, spelling }: Identifier): Identifier {
+    const keepsSpelling = spelling !== undefined && this.#hasOlderNodes && spelling === unicodeEmail(value);
+    return { kind, value: keepsSpelling ? spelling : value };
+  }
+
+  /** Returns the ids of the hidden customers that get a new restriction. An older node reads only the spelling's. */
+  toRestrict(identifier: Identifier): string[] {
+    const { kind, value } = identifier;
+    const spellings = kind === EMAIL ? spellingsOf(identifier) : [value];
+    return spellings
+      .slice(0, this.#hasOlderNodes ? undefined : 1)
+      .map((one) => this.ofExactly(kind, one)[0]!);
+  }
+
+  /** As `of`, for one spelling. */
+  ofExactly(kind: string, value: string): string[] {
     return this.keys.map((key) => {
       const digest = createHmac('sha256', key).update(`${kind}\0${value}`).digest('base64url');
       return `${HIDDEN_ID_PREFIX}id/${digest.slice(0, DIGEST_LENGTH)}`;
     });
+  }
+
+  get #hasOlderNodes(): boolean {
+    return this.#featureLevel() < FEATURE_LEVELS.normalEmails;
   }
 
   /**
@@ -91,4 +135,9 @@ export class HiddenIds {
     this.keys = found.state.keys;
     this.refreshAtMs = this.clock.monotonicMs() + REFRESH_MS;
   }
+}
+
+/** Returns the spellings under which an email address may be stored, the normal form first. */
+export function spellingsOf({ value, spelling = value }: Identifier): string[] {
+  return emailSpellings(normalEmail(value), spelling);
 }

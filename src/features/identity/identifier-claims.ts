@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { EventOf } from '../../core/model/aggregate-definition.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { Identifier } from '../../core/shop/people.js';
@@ -28,7 +29,7 @@ import {
 import { ClaimLookup, type StoredClaim } from './claim-lookup.js';
 import type { CustomerIdentities, CustomerIdentity } from './customer-identities.js';
 import type { HiddenIds } from './hidden-customer-ids.js';
-import { CUSTOMER_ID } from './identifiers.js';
+import { CUSTOMER_ID, withNormalEmails } from './identifiers.js';
 import { TakeBack } from './undo-unguarded-writes.js';
 
 /** The customer to give a free identifier to. With `beginning`, the claim creates it. */
@@ -78,8 +79,8 @@ export class Claims {
 
   lookUp(identifier: Identifier, context: CallContext): ClaimLookup {
     const hiddenIds = this.hiddenIds.of(identifier);
-    return new ClaimLookup(hiddenIds, {
-      claim: async () => (await this.#claimsAt(hiddenIds, context))[0],
+    return new ClaimLookup(hiddenIds, this.hiddenIds.claimedAs(identifier), {
+      claim: async () => this.#leading(identifier, await this.#claimsAt(hiddenIds, context)),
       holder: (staked) => this.holderOf(staked, context),
     });
   }
@@ -101,8 +102,9 @@ export class Claims {
       read.push(states);
       restrictions.push(await states.get(restriction));
     }
-    const lookup = new ClaimLookup(hiddenIds, {
-      claim: async (isFirst) => (await this.#claimsAt(hiddenIds, context, isFirst ? read : undefined))[0],
+    const lookup = new ClaimLookup(hiddenIds, this.hiddenIds.claimedAs(identifier), {
+      claim: async (isFirst) =>
+        this.#leading(identifier, await this.#claimsAt(hiddenIds, context, isFirst ? read : undefined)),
       holder: async (staked, isFirst) =>
         (isFirst && known?.customerId === staked.customerId && ifHolder(await known.read(), staked)) ||
         (await this.holderOf(staked, context)),
@@ -136,12 +138,13 @@ export class Claims {
       lookup.invalidate();
       const stored = earlier ?? (await this.stake(lookup, checked, claimant, context));
       if (stored === undefined) {
-        if ((await this.restrictionOf(identifier, context)).revision !== checked.revision) throw overtaken();
+        if ((await this.restrictionAt(lookup.hiddenIds, context)).revision !== checked.revision)
+          throw overtaken();
         return undefined;
       }
       const holder = earlier
-        ? await this.complete(identifier, stored.state, context)
-        : await this.completeOwn(identifier, stored.state, context);
+        ? await this.complete(lookup.claimedAs, stored.state, context)
+        : await this.completeOwn(lookup.claimedAs, stored.state, context);
       if (holder !== undefined) {
         lookup.record(holder);
         return holder;
@@ -240,12 +243,7 @@ export class Claims {
     context: CallContext,
   ): Promise<void> {
     const events = [{ type: 'suppressed', data }] as const;
-    await this.streams.append(
-      this.hiddenIds.of(identifier)[0]!,
-      restriction,
-      { events, expected: ANY },
-      context,
-    );
+    await this.#restrict(identifier, events, context);
   }
 
   /** Keeps withdrawals for a suppressed identifier. One from before the removal counts only if that is undone. */
@@ -260,12 +258,7 @@ export class Claims {
       .filter(({ purpose, atMs }) => !kept.some((one) => one.purpose === purpose && one.atMs >= atMs))
       .map(({ purpose, atMs }) => ({ type: 'withdrawn', data: { purpose, atMs } }) as const);
     if (removedAtMs === 0 || events.length === 0) return;
-    await this.streams.append(
-      this.hiddenIds.of(identifier)[0]!,
-      restriction,
-      { events, expected: ANY },
-      context,
-    );
+    await this.#restrict(identifier, events, context);
     const purposes = new Set([...kept, ...withdrawals].map(({ purpose }) => purpose));
     if (purposes.size > CUSTOMER_STATE_LIMITS.purposesMax) this.drops.record('withdrawals');
   }
@@ -283,15 +276,36 @@ export class Claims {
   }
 
   async setBlocked(identifier: Identifier, isBlocked: boolean, context: CallContext): Promise<void> {
-    const hiddenIds = this.hiddenIds.of(identifier);
+    const data = { kind: identifier.kind, value: identifier.value };
     const event = isBlocked
-      ? ({ type: 'blocked', data: identifier } as const)
+      ? ({ type: 'blocked', data } as const)
       : ({ type: 'unblocked', data: {} } as const);
-    for (const hiddenId of isBlocked ? hiddenIds.slice(0, 1) : hiddenIds) {
+    for (const hiddenId of isBlocked
+      ? this.hiddenIds.toRestrict(identifier)
+      : this.hiddenIds.of(identifier)) {
       const { state } = (await this.streams.get(hiddenId, restriction, context)) ?? { state: NO_RESTRICTION };
       if (state.isBlocked !== isBlocked)
         await this.streams.append(hiddenId, restriction, { events: [event], expected: ANY }, context);
     }
+  }
+
+  /** If two spellings of an address already belong to two customers, each still leads to its own. */
+  #leading(
+    { kind, value, spelling = value }: Identifier,
+    claims: readonly StoredClaim[],
+  ): StoredClaim | undefined {
+    if (claims.length < 2) return claims[0];
+    const ownIds = this.hiddenIds.ofExactly(kind, spelling);
+    return claims.find(({ hiddenId }) => ownIds.includes(hiddenId)) ?? claims[0];
+  }
+
+  async #restrict(
+    identifier: Identifier,
+    events: readonly EventOf<typeof restriction>[],
+    context: CallContext,
+  ): Promise<void> {
+    for (const hiddenId of this.hiddenIds.toRestrict(identifier))
+      await this.streams.append(hiddenId, restriction, { events, expected: ANY }, context);
   }
 
   private all(identifier: Identifier, context: CallContext): Promise<StoredClaim[]> {
@@ -351,7 +365,7 @@ export class Claims {
     return {
       ...identity.initial,
       ...beginning,
-      identifiers: [{ ...identifier, claimId }],
+      identifiers: withNormalEmails([{ ...identifier, claimId }]),
       customerId,
       revision,
     };

@@ -2,10 +2,11 @@
 
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
+import { normalEmail, normalPhone, spelledEmail, trimmed } from '../../core/model/normal-forms.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
-import { isJunkEmail } from '../../core/shop/email-address.js';
+import { isEmail, isJunkEmail } from '../../core/shop/email-address.js';
 import type { Identifier } from '../../core/shop/people.js';
+import { isPlaceholderId } from '../../core/shop/placeholder-ids.js';
 import { vendorOfKind } from '../../core/shop/vendors.js';
 import { DELETION_REQUEST } from '../../core/shop/write-keys.js';
 import { utf8SizeBytes } from '../../lib/binary/bytes.js';
@@ -28,39 +29,10 @@ const KIND = /^[a-z][a-z0-9_-]{0,31}$/;
 
 const KNOWN_KINDS = ['email', 'phone', ANONYMOUS, CUSTOMER_ID];
 
-/** What programs send when they have no id. */
-const JUNK = new Set([
-  '',
-  '0',
-  '-1',
-  'null',
-  'nil',
-  'none',
-  'undefined',
-  'nan',
-  'n/a',
-  'na',
-  'true',
-  'false',
-  '[object object]',
-  'anonymous',
-  'guest',
-  'unknown',
-  'not_authenticated',
-  '00000000-0000-0000-0000-000000000000',
-  'id',
-  'userid',
-  'user_id',
-  'anonymousid',
-  'anonymous_id',
-  'customerid',
-  'customer_id',
-  'email',
-]);
 const PHONE_FORM = /^\+?(\d)(?!\1+$)\d{4,}$/;
 
 /** @throws INVALID_ARGUMENT for a malformed kind */
-export function normalized({ kind, value }: Identifier): Identifier {
+export function normalized({ kind, value, spelling }: Identifier): Identifier {
   if (!KIND.test(kind)) {
     const message =
       `${JSON.stringify(shorten(kind, 40))} is no kind of identifier: use email, phone, anonymous, or up to 32 of ` +
@@ -75,9 +47,25 @@ export function normalized({ kind, value }: Identifier): Identifier {
   // One character past the limit keeps an overlong value junk, and bounds what is stored for review.
   const text = value.slice(0, IDENTITY_LIMITS.identifierLengthMax + 1).toWellFormed();
   if (kind === CUSTOMER_ID || text.length > IDENTITY_LIMITS.identifierLengthMax) return { kind, value: text };
-  if (kind === 'email') return { kind, value: normalEmail(text) };
+  if (kind === 'email') return emailIdentifier(spelling ?? text);
   if (kind === 'phone') return { kind, value: normalPhone(text) || trimmed(text) };
   return { kind, value: trimmed(text).normalize('NFC') };
+}
+
+export function emailIdentifier(text: string): Identifier {
+  const value = normalEmail(text);
+  const spelling = value === text ? value : spelledEmail(text);
+  return spelling === value ? { kind: EMAIL, value } : { kind: EMAIL, value, spelling };
+}
+
+/** Brings stored identifiers into their normal form. It returns the list itself if they all have it. */
+export function withNormalEmails<Stored extends Identifier>(stored: readonly Stored[]): readonly Stored[] {
+  if (!stored.some(isOtherSpelling)) return stored;
+  return stored.map((one) => (isOtherSpelling(one) ? { ...one, ...emailIdentifier(one.value) } : one));
+}
+
+function isOtherSpelling({ kind, value }: Identifier): boolean {
+  return kind === EMAIL && normalEmail(value) !== value;
 }
 
 function meantKind(kind: string): string | undefined {
@@ -94,7 +82,7 @@ export function isJunk({ kind, value }: Identifier): boolean {
   if (value.length > IDENTITY_LIMITS.identifierLengthMax) return true;
   if (kind === 'email') return isJunkEmail(value);
   if (kind === 'phone') return !PHONE_FORM.test(value);
-  return JUNK.has(value.toLowerCase().replace(/^["'\s]+|["'\s]+$/g, ''));
+  return isPlaceholderId(value);
 }
 
 /**
@@ -120,14 +108,16 @@ export function isSameIdentifier(one: Identifier, other: Identifier): boolean {
 
 /** Returns a text that is equal for the same identifiers. */
 export function nameOf({ kind, value }: Identifier): string {
-  return `${kind} ${value}`;
+  return `${kind} ${kind === EMAIL ? normalEmail(value) : value}`;
 }
 
-/** Whether the text is both a valid customer id and a usable email address in its normal form. */
+/** Whether the text is both a valid customer id and a usable email address, in any spelling that an import has given ids. */
 export function isAddressId(text: string): boolean {
+  if (!isEmail(text)) return false;
+  const { value, spelling = value } = emailIdentifier(text);
   return (
-    !isJunk({ kind: EMAIL, value: text }) &&
-    text === normalEmail(text) &&
+    !isJunk({ kind: EMAIL, value }) &&
+    text === spelling &&
     utf8SizeBytes(text) <= LIMITS.customerIdBytesMax &&
     !text.startsWith(HIDDEN_ID_PREFIX)
   );

@@ -48,7 +48,8 @@ export function claimedAddresses({
   identifiers,
 }: Pick<CustomerIdentity, 'customerId' | 'identifiers'>): string[] {
   const claimed = identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => value);
-  return isAddressId(customerId) && !claimed.includes(customerId) ? [...claimed, customerId] : claimed;
+  const address = isAddressId(customerId) ? normalEmail(customerId) : undefined;
+  return address === undefined || claimed.includes(address) ? claimed : [...claimed, address];
 }
 
 /** The email addresses that customers have themselves, as opposed to the contacts on their sales. All are in normal form. */
@@ -123,7 +124,10 @@ export class OwnAddresses {
     if (events.length === 0) return false;
     return await this.#update(customerId, context, (state) => {
       const stored = state?.profile?.email === RETRACTED_ADDRESS ? undefined : state?.profile?.email;
-      const lacksAddress = stored === undefined ? email !== customerId : replaced?.has(normalEmail(stored));
+      const lacksAddress =
+        stored === undefined
+          ? email !== (isAddressId(customerId) && normalEmail(customerId))
+          : replaced?.has(normalEmail(stored));
       if ((state === undefined && firstWrite === undefined) || !lacksAddress || hasDeletedEmail(state))
         return NO_CHANGE;
       return { ...firstWrite, streams: [{ aggregateType: CUSTOMER, events }] };

@@ -3,10 +3,12 @@
  * with that address links them. Until then, readers presume the link, so that an export or a removal covers both. Likewise
  * they presume the end of a provisional link that a plain append has disproved.
  */
+
 import type { CallContext } from '../../core/customer-store.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
 import type { CustomerIdentity } from './customer-identities.js';
 import { SAME_ADDRESS } from './email-customer-ids.js';
-import { EMAIL, isAddressId } from './identifiers.js';
+import { EMAIL, emailIdentifier, isAddressId } from './identifiers.js';
 import { obstacleTo } from './links.js';
 import { isKnown, reachableFrom } from './person-graph.js';
 import { disprovedLinksOf, endDisprovedLinks, type Pair, provisionalLinksOf } from './provisional-links.js';
@@ -15,7 +17,7 @@ import type { IdentityServices } from './services.js';
 export interface PresumedPerson {
   /** The person's customers, whose `links` include the presumed ones. */
   readonly customers: CustomerIdentity[];
-  /** The address behind each presumed link. */
+  /** The address behind each presumed link, spelled as the id of the customer at one end. */
   readonly addresses: readonly string[];
   /** The provisional links that are presumed to have ended. */
   readonly disproved: readonly Pair[];
@@ -52,7 +54,7 @@ export async function withPresumedLinks(
       for (const customer of await asLinked(services, [person.get(ownId)!, other], context))
         person.set(customer.customerId, customer);
       groups.push(others);
-      addresses.push(address);
+      addresses.push(isAddressId(ownId) && normalEmail(ownId) === address ? ownId : other.customerId);
     }
   }
   return { customers: [...person.values()], addresses, disproved };
@@ -98,7 +100,7 @@ export async function storePresumedLinks(
   context: CallContext,
 ): Promise<void> {
   for (const [{ customerId }] of disproved) await endDisprovedLinks(services, customerId, context);
-  for (const value of addresses) await services.addresses.settle({ kind: EMAIL, value }, context);
+  for (const value of addresses) await services.addresses.settle(emailIdentifier(value), context);
 }
 
 /** As `storePresumedLinks`, for the link between two customers. */
@@ -109,7 +111,7 @@ export async function storePresumedLinkOf(
 ): Promise<void> {
   await services.hiddenIds.load(context);
   for (const identifier of pair.flatMap(({ identifiers }) => identifiers))
-    if (pair.some(({ customerId }) => customerId === identifier.value))
+    if (pair.some(({ customerId }) => normalEmail(customerId) === identifier.value))
       await services.addresses.settle(identifier, context);
 }
 
@@ -122,13 +124,15 @@ export function hasUnmatchedAddress(group: readonly CustomerIdentity[]): boolean
 function unmatchedAddresses(
   group: readonly CustomerIdentity[],
 ): (readonly [customerId: string, address: string])[] {
-  const ids = new Set(group.map(({ customerId }) => customerId).filter(isAddressId));
+  const ids = new Map<string, string>();
+  for (const { customerId } of group)
+    if (isAddressId(customerId)) ids.set(normalEmail(customerId), customerId);
   const claimed = group.flatMap(({ customerId, identifiers }) =>
     identifiers.filter(({ kind }) => kind === EMAIL).map(({ value }) => [customerId, value] as const),
   );
   const onlyClaimed = claimed.filter(([, address]) => !ids.has(address));
   for (const [, address] of claimed) ids.delete(address);
-  return [...onlyClaimed, ...[...ids].map((id) => [id, id] as const)];
+  return [...onlyClaimed, ...[...ids].map(([address, id]) => [id, address] as const)];
 }
 
 /**
@@ -142,9 +146,10 @@ async function counterpart(
   context: CallContext,
 ): Promise<CustomerIdentity | undefined> {
   if (!(await hiddenIds.load(context))) return undefined;
-  const address = { kind: EMAIL, value };
+  const isOwnId = isAddressId(ownId) && normalEmail(ownId) === value;
+  const address = emailIdentifier(isOwnId ? ownId : value);
   // Most addresses have no counterpart, so each branch looks for it first.
-  if (ownId === value) {
+  if (isOwnId) {
     const claimant = await claims.holder(address, context);
     return claimant && (await addresses.holderById(address, context)) && claimant;
   }

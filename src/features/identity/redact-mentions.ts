@@ -11,7 +11,8 @@ import { Semaphore } from '../../lib/async/semaphore.js';
 import { findAll } from '../base/reserved-streams.js';
 import { identity, linksIndex, refusalsIndex } from './aggregates.js';
 import { areLinked } from './customer-identities.js';
-import { CUSTOMER_ID, nameOf } from './identifiers.js';
+import { spellingsOf } from './hidden-customer-ids.js';
+import { CUSTOMER_ID, EMAIL, nameOf } from './identifiers.js';
 import type { IdentityServices } from './services.js';
 
 const SEARCHES_AT_ONCE_MAX = 64;
@@ -23,8 +24,11 @@ export async function findMentions(
   context: CallContext,
 ): Promise<string[]> {
   const searches = new Semaphore(SEARCHES_AT_ONCE_MAX);
+  const spelled = names.flatMap((name) =>
+    name.kind === EMAIL ? spellingsOf(name).map((value) => ({ kind: EMAIL, value })) : name,
+  );
   const found = await Promise.all(
-    names.map((name) => searches.run(() => findInIndex(services, name, context))),
+    spelled.map((name) => searches.run(() => findInIndex(services, name, context))),
   );
   return [...new Set(found.flat())];
 }

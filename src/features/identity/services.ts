@@ -1,23 +1,19 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { newestShape } from '../../core/model/upcast.js';
 import type { Logger } from '../../ports/logger.js';
-import type { Random } from '../../ports/random.js';
 import { LimitDrops } from '../base/limit-drops.js';
 import { Updates } from '../base/optimistic-updates.js';
 import { Readings, type ReadingsEnvironment } from '../base/reading/readings.js';
-import { type ReadCopies, ReservedStreams } from '../base/reserved-streams.js';
+import { ReservedStreams } from '../base/reserved-streams.js';
 import { AddressOptOuts } from './address-opt-outs.js';
 import { CustomerIdentities } from './customer-identities.js';
 import { EmailCustomerIds } from './email-customer-ids.js';
-import { HiddenIds } from './hidden-customer-ids.js';
+import { HiddenIds, type HiddenIdsEnvironment } from './hidden-customer-ids.js';
 import { Claims } from './identifier-claims.js';
 import { Links } from './links.js';
 import { OwnAddresses } from './own-email-addresses.js';
 
-export interface IdentityEnvironment extends ReadingsEnvironment {
-  /** Absent: the keys of the digests can be read only from their owner. */
-  readonly readCopies?: ReadCopies;
-  readonly random: Random;
+export interface IdentityEnvironment extends ReadingsEnvironment, HiddenIdsEnvironment {
   readonly logger?: Logger;
   /** Whether rows must be fetched from a database server. Default: no. */
   isStoreRemote?(): boolean;
@@ -31,12 +27,12 @@ export function identityServices(
   environment: IdentityEnvironment,
   weighRemaining: (customerId: string, context: CallContext) => Promise<void>,
 ) {
-  const { readCopies, model, clock, random } = environment;
+  const { model, clock, random } = environment;
   const readings = new Readings(environment);
   const { calls } = readings;
   const updates = new Updates(readings);
   const streams = new ReservedStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
-  const hiddenIds = new HiddenIds(streams, clock, random, readCopies);
+  const hiddenIds = new HiddenIds(streams, environment);
   const identities = new CustomerIdentities(streams, readings, model, clock);
   const drops = new LimitDrops(environment.logger);
   const claims = new Claims(streams, hiddenIds, identities, random, drops);

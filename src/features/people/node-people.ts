@@ -51,6 +51,7 @@ import { CUSTOMER_ID, EMAIL, isSameIdentifier, nameOf, normalized } from '../ide
 import { IDENTITY_LIMITS } from '../identity/limits.js';
 import { unconfirmedDeviceIds } from '../identity/link-evidence.js';
 import { isJoined, type JoinOutcome } from '../identity/links.js';
+import { hasUntrimmedId, withTrimmedId } from '../identity/normal-customer-id.js';
 import type { FirstWrite } from '../identity/own-email-addresses.js';
 import { isKnown, linksOf, type PersonOutline, pathBetween } from '../identity/person-graph.js';
 import { storePresumedLinkOf, storePresumedLinks } from '../identity/presumed-links.js';
@@ -146,8 +147,11 @@ export class NodePeople implements People {
   }
 
   /** As `identify`, for a caller that writes next. */
-  async admit(request: IdentifyRequest, caller: CallContext): Promise<Identified> {
+  async admit(given: IdentifyRequest, caller: CallContext): Promise<Identified> {
     const context = new InnerContext(caller);
+    // An import has chosen its ids already.
+    const request =
+      hasUntrimmedId(given) && !given.isImported ? await withTrimmedId(this.services, given, context) : given;
     let hasPassedOn = false;
     return await writeGuarded(context, async (guards) => {
       const early = await this.earlyReads.take(request, context);

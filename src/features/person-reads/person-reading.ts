@@ -189,7 +189,8 @@ export async function customerIdOf(
     throw new RingfoldError('INVALID_ARGUMENT', "a customer's id is given by itself, not as an identifier");
   await hiddenIds.load(reading);
   const how: Derivation<string | undefined> = {
-    key: `holder ${hiddenIds.of(identifier)}`,
+    // Two spellings of an address have the same digests, but may lead to two customers.
+    key: `holder ${hiddenIds.of(identifier)}${identifier.spelling === undefined ? '' : ' as spelled'}`,
     bytesOf: (customerId) => (customerId === undefined ? undefined : 2 * customerId.length),
   };
   const find = async (part: Reading) => (await addresses.holder(identifier, part))?.customerId;

@@ -42,6 +42,7 @@ import { isCancelled } from '../../ports/call-checks.js';
 import type { AdmissionQueues } from '../base/admission/admission-queues.js';
 import type { HolderSearch } from '../base/find-customers-by-index.js';
 import { InnerContext } from '../base/reserved-streams.js';
+import { hasUntrimmedId, withTrimmedId } from '../identity/normal-customer-id.js';
 import { keepTombstone, screenReport } from '../identity/order-tombstones.js';
 import { buyerAddressOf } from '../people/node-people.js';
 import { forCustomer } from '../people/write-for-sender.js';
@@ -120,7 +121,11 @@ export class Reporter {
     }
     if ('statement' in checked && checked.import?.hasLostSales && !checked.import.isDryRun)
       await this.#writer.settler.retractLeftNames(checked.customer.customerId!, caller);
-    const { customer, isHistory, unusable } = checked;
+    const { isHistory, unusable } = checked;
+    const trimsId = hasUntrimmedId(checked.customer) && !('statement' in checked && checked.import);
+    const customer = trimsId
+      ? await withTrimmedId(this.#parts.people.services, checked.customer, caller)
+      : checked.customer;
     const context = new InnerContext(caller, caller.place, isHistory);
     const withWarnings = (result: NodeReportResult, ageMs: number) => {
       const old = isUndeclaredHistory(ageMs, this.#parts, context) ? [OLD_FACT] : [];

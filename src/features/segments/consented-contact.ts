@@ -6,10 +6,12 @@
  * - A customer without an address in its profile is listed with its `email` identifier, if the person has an address
  *   and the customer's was not deleted. Of several identifiers, only one that equals the person's address is used.
  */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { isJsonObject, valueAt } from '../../core/model/json-value.js';
+import { normalEmail } from '../../core/model/normal-forms.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerKind, Identifier, Link } from '../../core/shop/people.js';
 import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/shop/provisional-link-evidence.js';
@@ -176,7 +178,9 @@ export function lastWithdrawalIn(events: readonly RecordedEvent[], purpose: stri
 
 function heldBy({ customerId, identifiers }: LinkedCustomer, channel: Channel): string[] {
   const values = identifiers.filter(({ kind }) => kind === channel).map(({ value }) => value);
-  return channel === 'email' && isAddressId(customerId) ? [...new Set([customerId, ...values])] : values;
+  return channel === 'email' && isAddressId(customerId)
+    ? [...new Set([normalEmail(customerId), ...values])]
+    : values;
 }
 
 function joins(link: Link, { customerId }: LinkedCustomer): boolean {

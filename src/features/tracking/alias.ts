@@ -19,7 +19,7 @@ export async function linkAlias(
   { customerId, message: { userId, occurredAtMs }, previousId }: Alias,
   context: CallContext,
 ): Promise<void> {
-  if (previousId === userId) return;
+  if (previousId === userId || previousId === customerId) return;
   const passive = { occurredAtMs, isPassive: true };
   const probe = { ...passive, customerId: previousId, identifiers: [], isDryRun: true };
   if ((await people.identify(probe, context)).status === 'suppressed')

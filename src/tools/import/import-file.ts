@@ -34,6 +34,7 @@ import { emptyResults, type ImportTotals, totalsOf } from './report/import-total
 import { warningsOf } from './report/import-warnings.js';
 import type { Reconciliation } from './report/reconciliation.js';
 import { Remarks } from './report/remarks.js';
+import { customerCheck } from './resolve/customer-check.js';
 import { peopleChecks, ResolveStage } from './resolve/resolve-stage.js';
 import { type ImportParts, runImport } from './run-import.js';
 import { AppendSender } from './write/append-sender.js';
@@ -142,7 +143,11 @@ export class FileImport {
       stopped: this.#connection.stopped,
       keepGoing: this.#badLines.keepsGoing,
     };
-    const work = (client?: Client) => runImport(fileOptions, this.#stages(client, audience, dryRun));
+    const work = (client?: Client) =>
+      runImport(
+        { ...fileOptions, hasCustomer: client && customerCheck(client, this.#connection.callOptions) },
+        this.#stages(client, audience, dryRun),
+      );
     const { failure } = await (dryRun?.withClient(this.#connection, work) ??
       this.#connection.withClient((client) => this.#followingBuilds(client, work)));
     const reconciliation = this.#reconciliation(

@@ -28,8 +28,8 @@ export const codesOf = ({ warnings = [] }: { warnings?: readonly { code: string 
   warnings.map(({ code }) => code);
 
 /** Opens a shop until the test ends. With `shared`, its first users have agreed with Cleo's address in March. */
-export async function openShop(shared = 2, options: StartNodeOptions = {}) {
-  const shop = await TrackedShop.start(options);
+export async function openShop(shared = 2, options: StartNodeOptions = {}, start = TrackedShop.start) {
+  const shop = await start(options);
   onTestFinished(() => shop.close());
   const { client } = shop;
   await client.segments.define('news', { consent: NEWS });

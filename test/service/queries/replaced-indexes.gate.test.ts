@@ -18,7 +18,8 @@ const PAGE_DELAY_MS = 100;
 /** A build takes many times as long. */
 const CALL_MS_MAX = 1000;
 
-const builtIn = (name: string) => builtInModel.indexes.find((index) => index.name === name)!;
+const inUse = builtInModel.indexes.filter(({ fromLevel }) => fromLevel === undefined);
+const builtIn = (name: string) => inUse.find((index) => index.name === name)!;
 const oldVersions = ['email', 'order', 'payment'].map(builtIn);
 /** The new version of `email` ignores dots, so an answer shows which version gave it. */
 const newEmail = defineBuiltInIndex({
@@ -37,7 +38,7 @@ const newVersions = oldVersions.map((old) => ({
 }));
 const options = {
   nodes: 3,
-  model: { ...builtInModel, indexes: [...builtInModel.indexes, ...newVersions] },
+  model: { ...builtInModel, indexes: [...inUse, ...newVersions] },
   skewMs: 365 * 86_400_000,
   settings: { partitions: PARTITIONS, heartbeatMs: 150, electionTimeoutMs: 600, feedStepEventsMax: 4 },
 };

@@ -4,8 +4,8 @@
  * systems become rows, which `rows/` groups into records and converts with a mapping from `sources`.
  *
  * Invariants:
- * - The stage never calls a node. The same file and options give the same append ids, so a second import stores nothing
- *   twice.
+ * - The same file and options give the same append ids, so a second import stores nothing twice. The stage asks a node
+ *   only about a customer id that is not in its normal form (`StoredIds`).
  * - Every record yields appends, a `LeftOut` or a `RefusedLine`. The appends of one record are adjacent.
  * - Records keep the order of the file, except in a dump of an event store, which is sorted by revision.
  * - Memory is bounded. Text is streamed, and rows that wait for their record or for their turn in a dump spill

@@ -14,6 +14,7 @@ import type { FileNotes } from './file-notes.js';
 import { allOf, lookAhead, type Seen } from './look-ahead.js';
 import { columnsOfRecords, mappingOf, readRecords } from './read-json-records.js';
 import type { ReadLines } from './read-lines.js';
+import type { HasCustomer } from './rows/stored-ids.js';
 import { TraitColumns } from './rows/trait-columns.js';
 import { readTable } from './table/read-table.js';
 
@@ -24,6 +25,7 @@ const FIRST_RECORDS_LENGTH_MAX = 16 * 1024 * 1024;
 export interface MappedOptions extends MappingOptions {
   /** The loaded mapping, if `--mapping` was given. */
   named?: NamedMapping;
+  hasCustomer?: HasCustomer | undefined;
 }
 
 /** Reads a table through the mapping that knows its columns. @throws INVALID_ARGUMENT */
@@ -41,6 +43,7 @@ export async function readMappedTable(
     appendIds,
     notes,
     keepGoing: options.keepGoing,
+    hasCustomer: options.hasCustomer,
     traits: options.traits,
     spellingOf: spellingFor,
   });
@@ -72,6 +75,7 @@ export async function readMappedRecords(
     appendIds,
     notes,
     keepGoing: options.keepGoing,
+    hasCustomer: options.hasCustomer,
   });
 }
 

@@ -1,6 +1,7 @@
 import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
+import { emailSpellings } from '../../../lib/network/email-spellings.js';
 import type { Remark } from '../../../sources/remark.js';
 
 /** Reading this many entries in pages costs about as much as looking up one key. */
@@ -97,6 +98,11 @@ export class IndexLookup {
   async #lookUp(key: string): Promise<readonly string[]> {
     if (this.#isComplete) return this.#entries.get(this.#normalize(key)) ?? [];
     const options = { ...this.#callOptions, limit: CUSTOMERS_PER_KEY_MAX + 1 };
-    return (await this.#client.find(this.#index, key, options).toArray()).map(({ customerId }) => customerId);
+    const customerIds = new Set<string>();
+    // Until the index's new version is complete, each spelling of an address has a key of its own.
+    for (const one of this.#index === 'email' ? emailSpellings(key) : [key])
+      for await (const { customerId } of this.#client.find(this.#index, one, options))
+        customerIds.add(customerId);
+    return [...customerIds];
   }
 }

@@ -94,7 +94,7 @@ export class DumpReader {
 
   /** Returns undefined for a row without a customer, such as a link to a deleted event. @throws BadLine */
   #positionOf(record: MappedRecord, row: Row): SourcePosition | undefined {
-    const customerId = customerIdOf(record, this.#options.chosen);
+    const customerId = customerIdOf(record, this.#options.chosen, this.#mapper.storedIds.choose);
     if (customerId === '') return undefined;
     const { revision: column, stream, isGuessed } = this.#columns;
     try {
@@ -158,7 +158,11 @@ export class DumpReader {
   }
 
   #remark(remark: Remark, row: Row): void {
-    const customerId = customerIdOf(this.#mapper.recordOf([row]), this.#options.chosen);
+    const customerId = customerIdOf(
+      this.#mapper.recordOf([row]),
+      this.#options.chosen,
+      this.#mapper.storedIds.choose,
+    );
     this.#options.notes.remarks.add(remark, { lineNumber: row.lineNumber, customerId });
   }
 }

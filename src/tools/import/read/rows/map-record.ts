@@ -8,7 +8,12 @@ import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { readPerson } from '../../../../sources/person.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
 import { internalIdOf } from '../../../../sources/ready/shop-order.js';
-import { ERASED_BUYER, NO_CUSTOMER, recordEventsOf } from '../../../../sources/record-events.js';
+import {
+  ERASED_BUYER,
+  NO_CUSTOMER,
+  recordEventsOf,
+  type StoredId,
+} from '../../../../sources/record-events.js';
 import type { AppendIds } from '../../append-ids.js';
 import type { ImportedAppend } from '../../imported-append.js';
 import type { UnplacedOrder } from '../read-lines.js';
@@ -29,10 +34,11 @@ export function mapRecord(
   scope: Scope,
   chosen: NamedMapping,
   appendIds: AppendIds,
+  storedId: StoredId,
   traits?: RowTraits,
 ): MappedAppends {
   const { record } = scope;
-  const read = recordEventsOf(scope, chosen);
+  const read = recordEventsOf(scope, chosen, storedId);
   if ('leftOut' in read)
     return read.leftOut === NO_CUSTOMER
       ? read

@@ -59,7 +59,7 @@ async function* mapSingleRows(
   try {
     for await (const chunk of chunks) {
       lineCount = chunk.lineCount;
-      const items = chunk.rows.flatMap(itemsOf);
+      const items = await mapper.storedIds.map(chunk.rows, itemsOf);
       yield { items, lineCount: dump === undefined ? lineCount : 0 };
     }
     if (dump !== undefined) yield* dump.end(lineCount);
@@ -99,7 +99,9 @@ async function* mapGathered(
       if (mayRefuseEarly) {
         // Refuse a bad first record without reading the whole file. The usual cause is a wrong option.
         const { rows, isClosed } = gatherer.beginning;
-        refusal = rows.length === 0 ? undefined : mapper.certainRefusalOf(rows);
+        [refusal] = await mapper.storedIds.map(rows.length === 0 ? [] : [rows], (first) => [
+          mapper.certainRefusalOf(first),
+        ]);
         mayRefuseEarly = !isClosed && rows.length < ROWS_PER_CHUNK;
       }
       yield { items: refusal ? [refusal] : [], lineCount: 0 };
@@ -145,7 +147,7 @@ async function* mapRecords(
     yield { items: [], lineCount: 0 };
   }
   for (const records of chunksOf(gatherer)) {
-    const items: ReadItem[] = records.flatMap((record) =>
+    const items: ReadItem[] = await mapper.storedIds.map(records, (record) =>
       mapper.itemsOf(record, (column) => evidence.perOf(column)),
     );
     yield { items, lineCount: records.at(-1)!.rows[0]!.lineNumber };

@@ -11,6 +11,7 @@ import type { FileNotes } from '../file-notes.js';
 import { LeftOut, type ReadItem, RefusedLine } from '../read-lines.js';
 import { mapRecord } from './map-record.js';
 import { type GatheredRecord, ROWS_OF_RECORD_MAX, type Row } from './row-gatherer.js';
+import { type HasCustomer, StoredIds } from './stored-ids.js';
 import type { TraitColumns } from './trait-columns.js';
 
 /** What differs between tables and JSON. */
@@ -32,6 +33,7 @@ export interface MapperOptions {
   readonly appendIds: AppendIds;
   readonly notes: FileNotes;
   readonly traitColumns?: TraitColumns;
+  readonly hasCustomer?: HasCustomer | undefined;
   /** Whether the import continues after a bad line. */
   readonly keepGoing?: boolean;
   /** Replaces the limit of a sorted dump, which is too high for a test to reach. */
@@ -42,6 +44,7 @@ type PerOf = (column: string) => Per | undefined;
 
 /** Turns the rows of a record into appends, or into the reason why there are none. */
 export class RecordMapper {
+  readonly storedIds: StoredIds;
   readonly #format: RowFormat;
   readonly #options: MapperOptions;
   readonly #usedColumns: readonly string[];
@@ -52,6 +55,7 @@ export class RecordMapper {
 
   constructor(format: RowFormat, options: MapperOptions) {
     const { mapping, sales, name } = options.chosen;
+    this.storedIds = new StoredIds(options.hasCustomer, mapping.aggregate);
     this.#format = format;
     this.#options = options;
     this.#usedColumns = [
@@ -135,7 +139,13 @@ export class RecordMapper {
     const record = withUsableIds(given, chosen);
     const traits = this.#options.traitColumns?.read(table, record);
     return {
-      mapped: mapRecord({ record, perOf, parsesJsonTexts: true }, chosen, appendIds, traits),
+      mapped: mapRecord(
+        { record, perOf, parsesJsonTexts: true },
+        chosen,
+        appendIds,
+        this.storedIds.choose,
+        traits,
+      ),
       remarks: record.remarks,
     };
   }
