@@ -27,7 +27,10 @@ export interface Identifiers {
 export interface IdentifyOptions extends CallOptions {
   /** Marks `customerId` as a guest's: it was made from an email address or a phone number, and names no login. */
   guest?: boolean;
-  /** When the data that you are about to store occurred. Default: now. */
+  /**
+   * When the data that you are about to store occurred. Default: now, but a removed person then stays removed. So pass it
+   * for a sign-up, an order or a payment.
+   */
   occurredAt?: Date | string;
   /** When the email address was the customer's, if a record is newer than its registration. Default: `occurredAt`. */
   asOf?: Date | string;

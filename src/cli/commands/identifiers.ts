@@ -30,13 +30,17 @@ async function identify(session: Session, _: object, words: string[]): Promise<E
   const identified = await session.withClient((client) => client.identify(ids, session.callOptions));
   const { status, customerId, linked, refusals } = identified;
   const lines = [
-    `${status} ${customerId}`,
+    status === 'suppressed' ? status : `${status} ${customerId}`,
     ...linked.map((otherId) => `linked ${otherId}`),
     ...refusals.map((refusal) => `ignored ${identifierText(refusal)}: ${reasonText(refusal)}`),
   ];
   await session.out.line(
     session.settings.json ? JSON.stringify(identified) : lines.map(printable).join('\n'),
   );
+  if (status === 'suppressed')
+    await session.notes.prose(
+      'The person was removed, so nothing is stored. If they have signed up again, report their profile with `registeredAt`.',
+    );
   return EXIT.ok;
 }
 

@@ -162,7 +162,8 @@ async function reclaimIdentifiers(
     hasIdentity ||= events.some(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE);
   if (!hasIdentity) return EXIT.ok;
   try {
-    await client.identify({ customerId }, callOptions);
+    // The time makes the call work even if another removal still suppresses the id.
+    await client.identify({ customerId }, { ...callOptions, occurredAt: new Date() });
     return EXIT.ok;
   } catch (thrown) {
     const { code, message } = RingfoldError.from(thrown);

@@ -36,12 +36,17 @@ export interface IdentifyRequest {
   readonly namedSale?: string | undefined;
   /** `customerId` is not an account: it was made from an email address or a phone number. */
   readonly isGuest?: boolean;
-  /** When the caller's data occurred. Undefined: now. Data without a date has `UNDATED_AT_MS`. */
+  /**
+   * When the caller's data occurred. Undefined: now, but a removed person stays removed. Data without a date has
+   * `UNDATED_AT_MS`.
+   */
   readonly occurredAtMs?: number | undefined;
   /** When the email address was the customer's, if a record is newer than its registration. Default: `occurredAtMs`. */
   readonly asOfMs?: number | undefined;
   /** The data is neither an order nor a registration from a trusted source, so a removed person stays removed. */
   readonly isPassive?: boolean;
+  /** A sync may send the same data with a new time, so a removed person stays removed. Only the node itself sets it. */
+  readonly isRepeatable?: boolean | undefined;
   /** Somebody has used the address at `asOfMs`, although the data is passive. Only the node itself sets it. */
   readonly isNewUse?: boolean;
   /** Stores and links nothing. If the customer would be created with an id of Ringfold's, the result has no id. */

@@ -136,7 +136,7 @@ function reviseByAddress<N extends Name>(
 ): Choice<N> | Step<N> {
   const { naming, found, others, contact } = choice;
   const address = naming.kind === EMAIL ? naming : (others.find(({ kind }) => kind === EMAIL) ?? contact);
-  const staysRemoved = request.isPassive && naming.removedAtMs > (found?.removedAtMs ?? 0);
+  const staysRemoved = !mayBringBack(request) && naming.removedAtMs > (found?.removedAtMs ?? 0);
   if (!address || staysRemoved || !isAfter(request, Math.max(naming.removedAtMs, address.removedAtMs)))
     return choice;
   const role = address === naming ? 'name' : address === contact ? 'contact' : 'own';
@@ -195,7 +195,8 @@ function planAdmission<N extends Name>(facts: Facts<N>, choice: Choice<N>): Step
   const deciding = isNew || isBare ? [naming, ...shared] : [naming];
   const removedAtMs = Math.max(found?.removedAtMs ?? 0, ...deciding.map((one) => one.removedAtMs));
   const hasBegunAnew = (found?.removedAtMs ?? 0) === removedAtMs;
-  if (!isAfter(request, removedAtMs) || (request.isPassive && !hasBegunAnew)) return suppressed(removedAtMs);
+  if (!isAfter(request, removedAtMs) || !(hasBegunAnew || mayBringBack(request)))
+    return suppressed(removedAtMs);
   const byContact = suppressionByContact(facts, choice);
   if (byContact !== undefined) return byContact;
   if (request.isDryRun) return answer(isNew ? 'created' : 'found', found, removedAtMs);
@@ -216,7 +217,7 @@ function suppressionByContact<N extends Name>(
   if (found && hasOwnAddress === undefined) return { step: 'hasOwnAddress', customer: found };
   if (found && hasOwnAddress) return undefined;
   if (!isAfter(request, contact.removedAtMs)) return suppressed(contact.removedAtMs);
-  if (!request.isPassive) return undefined;
+  if (mayBringBack(request)) return undefined;
   if (isContactHeld === undefined) return { step: 'isContactHeld', name: contact };
   return isContactHeld ? undefined : suppressed(contact.removedAtMs);
 }
@@ -237,6 +238,15 @@ export function planName(
   // A device always has a customer of its own, so that unlinking it takes its events along.
   if (isDevice(name)) return 'create-device';
   return subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax ? 'refuse' : 'claim';
+}
+
+/** Only an order, a payment or a registration undoes a removal. Without a time, any of them may be a repeat. */
+function mayBringBack({
+  isPassive,
+  isRepeatable,
+  occurredAtMs,
+}: Omit<IdentifyRequest, 'identifiers'>): boolean {
+  return !isPassive && !isRepeatable && occurredAtMs !== undefined;
 }
 
 /** Whether the request's data is from after a removal. */

@@ -30,6 +30,7 @@ import {
   isActivity,
   senderOf,
   type TrackedMessage,
+  turnOf,
 } from './tracked-message.js';
 import { ledgerWarning, MAYBE_REPEATED, OLD_MESSAGE, type Warning } from './warnings.js';
 
@@ -201,7 +202,7 @@ export class MessageGroup {
     if (unknown.length > 0) await this.#identifyAll(round, unknown);
     const identified = items.filter(({ recipient }) => recipient !== undefined);
     // Write refunds and cancellations last. They need their order, which may go to another customer of the person.
-    for (const some of inTwoPhases(identified, ({ tracked }) => followsOrders(tracked)))
+    for (const some of inPhases(identified, ({ tracked }) => (followsOrders(tracked) ? 1 : 0)))
       await this.#forEach(
         groupBy(some, ({ recipient }) => recipient!.customerId),
         (own) => this.#write(round, own),
@@ -215,9 +216,7 @@ export class MessageGroup {
     if (contested.length > 0) await this.#slice.map(contested, (same) => this.#identifyInTurn(round, same));
     const done = new Set(contested.flat());
     const rest = items.filter((item) => !done.has(item));
-    // Identify passive messages last. An order may bring a removed person back, and they then belong to the new
-    // customer.
-    for (const some of inTwoPhases(rest, ({ tracked }) => tracked.isPassive))
+    for (const some of inPhases(rest, ({ tracked }) => turnOf(tracked)))
       await this.#forEach(
         groupBy(some, ({ sender }) => sender),
         (same) => this.#identify(round, same),
@@ -251,7 +250,7 @@ export class MessageGroup {
 
   /** Identifies one device's senders in order, because the links depend on whether a guest or a user came first. */
   async #identifyInTurn(round: GuardedRound, items: readonly Item[]): Promise<void> {
-    for (const same of groupBy(items, ({ sender, tracked }) => `${tracked.isPassive} ${sender}`).values())
+    for (const same of groupBy(items, ({ sender, tracked }) => `${turnOf(tracked)} ${sender}`).values())
       if (same.some((item) => this.#isOpen(item))) await this.#identify(round, same);
   }
 
@@ -379,8 +378,10 @@ export class MessageGroup {
 }
 
 /** Returns the earlier items and then the later ones, each only if there are any. */
-function inTwoPhases(items: readonly Item[], isLater: (item: Item) => boolean): Item[][] {
-  return [items.filter((item) => !isLater(item)), items.filter(isLater)].filter((some) => some.length > 0);
+function inPhases(items: readonly Item[], phaseOf: (item: Item) => number): Item[][] {
+  const phases: Item[][] = [[], [], []];
+  for (const item of items) phases[phaseOf(item)]!.push(item);
+  return phases.filter((some) => some.length > 0);
 }
 
 /** Like `Promise.all`, but creates no further promise for a single step, which is the usual case. */
@@ -410,12 +411,20 @@ function followsOrders({ order }: TrackedMessage): boolean {
   return order !== undefined && order.action !== 'completed' && !order.isAlsoActivity;
 }
 
-/** @param items have the same sender, and are all passive or all not */
+/** @param items have the same sender and the same turn */
 function requestOf(items: readonly Item[]): IdentifyRequest {
-  const { message, identifiers, isPassive, isFromContext } = items[0]!.tracked;
+  const { message, identifiers, isPassive, isRepeatable, isFromContext } = items[0]!.tracked;
   const occurredAtMs = Math.max(...items.map(({ tracked }) => tracked.earliestAtMs));
   const asOfMs = Math.max(
     ...items.map(({ tracked }) => (tracked.traits ? tracked.message.occurredAtMs : tracked.earliestAtMs)),
   );
-  return { customerId: message.userId, identifiers, occurredAtMs, asOfMs, isPassive, isFromContext };
+  return {
+    customerId: message.userId,
+    identifiers,
+    occurredAtMs,
+    asOfMs,
+    isPassive,
+    isRepeatable,
+    isFromContext,
+  };
 }

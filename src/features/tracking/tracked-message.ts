@@ -12,8 +12,9 @@ import { onlyActivity, type Warning } from './warnings.js';
 export interface TrackedMessage {
   readonly message: Message;
   readonly identifiers: readonly Identifier[];
-  /** True if the message cannot bring a removed person back. */
+  /** As in `IdentifyRequest`. With either flag, the message cannot bring a removed person back. */
   readonly isPassive: boolean;
+  readonly isRepeatable?: boolean;
   /**
    * The earliest time that the message's data may be from. The message is suppressed unless this is after its person's
    * removal.
@@ -57,13 +58,20 @@ export function fromServer(message: Message, canKeepMessages: boolean): TrackedM
     const { email, phone } = traits.profile;
     if (email !== undefined) identifiers.push({ kind: 'email', value: email });
     if (phone) identifiers.push({ kind: 'phone', value: phone });
-    // As in a report, the time of registration reveals a removed person's old record. The message's own time does not,
+    // As in a report, only the time of registration can bring a removed person back. The message's own time cannot,
     // because a nightly sync sends old records with new timestamps.
     const { createdAtMs = earliestAtMs } = traits;
     const isPassive = traits.namesRegistration
       ? traits.createdAtMs === undefined || (isUndated && createdAtMs > earliestAtMs)
       : isUndated;
-    return { message, identifiers, isPassive, earliestAtMs: Math.min(earliestAtMs, createdAtMs), traits };
+    return {
+      message,
+      identifiers,
+      isPassive,
+      isRepeatable: !traits.namesRegistration,
+      earliestAtMs: Math.min(earliestAtMs, createdAtMs),
+      traits,
+    };
   }
   const guestEmail = guestEmailOf(message);
   if (guestEmail !== undefined) identifiers.push({ kind: EMAIL, value: guestEmail });
@@ -108,6 +116,14 @@ function orderIn(message: Message, canKeepMessages: boolean): Pick<TrackedMessag
     if (name.isAlsoActivity && thrown instanceof Rejection) return { warning: onlyActivity(thrown.detail) };
     throw thrown;
   }
+}
+
+/**
+ * Returns the message's turn in identifying a batch. An order or a registration is first, because it may bring a removed
+ * person back, whose other messages then belong to the new customer. Passive messages are last, because they make no user.
+ */
+export function turnOf({ isPassive, isRepeatable }: TrackedMessage): number {
+  return isPassive ? 2 : isRepeatable ? 1 : 0;
 }
 
 /** Whether the message only adds an event to `activity`. */

@@ -20,7 +20,11 @@ export const Identify = named(
       .default({})
       .describe('By kind: `email`, `phone`, `anonymous`, or one of your own.'),
     guest: z.boolean().optional().describe('`customerId` was made from an email address or a phone number.'),
-    occurredAt: time.optional().describe('When the data that you are about to store occurred. Default: now.'),
+    occurredAt: time
+      .optional()
+      .describe(
+        'When the data that you are about to store occurred. Default: now, but a removed person then stays removed.',
+      ),
     passive: z.boolean().optional().describe('The data is no order, payment or registration.'),
   }),
 );
