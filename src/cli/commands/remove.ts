@@ -7,6 +7,7 @@ import { counted, printable } from '../../lib/text/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { checkLoneRemoval, NOT_SUPPRESSED } from '../check-lone-removal.js';
 import { confirm } from '../confirm.js';
 import { findPerson, looksLikeIdentifier, personNamed } from '../find-person.js';
 import { awaitReceipt, receiptText } from '../output/erasure-receipt.js';
@@ -14,10 +15,10 @@ import { customersTable } from '../output/person-text.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
 import { warnOfRelatedCustomers } from '../warn-of-related-customers.js';
-import { NOT_SUPPRESSED, warnOfReturn } from '../warn-of-return.js';
 
 interface RemoveCommandOptions {
   aggregate?: string;
+  alone?: boolean;
   expected?: bigint;
   person?: boolean;
   receipt?: boolean;
@@ -35,8 +36,10 @@ export function addRemoveCommand(program: Command, parts: ProgramParts): void {
       new Option('--person', 'remove all linked customers too, and keep their older data out').conflicts([
         'aggregate',
         'expected',
+        'alone',
       ]),
     )
+    .option('--alone', 'remove only this customer, although it is linked to users or guests')
     .option('--receipt', 'wait until every replica has cleared its files, and print a receipt')
     .option('-y, --yes', 'do not ask for confirmation (required without a terminal)')
     .addHelpText('after', EXAMPLES);
@@ -52,6 +55,7 @@ Examples:
 You cannot undo this. Later events of the same customer get higher revisions.
 For what a removal does not reach, see docs/guides/privacy-requests.md.
 Exit code 3: there was nothing to remove.
+Exit code 4: the customer is linked, so it needs --person or --alone.
 Exit code 5: with --receipt, a node has not confirmed within two minutes, or
 within --deadline.`;
 
@@ -63,7 +67,7 @@ async function remove(
   options: RemoveCommandOptions,
   customerId: string,
 ): Promise<ExitCode> {
-  const { aggregate, expected } = options;
+  const { aggregate, expected, alone = false } = options;
   if (options.person)
     return await session.withClient((client) => removePerson(session, client, options, customerId));
   if (expected !== undefined && aggregate === undefined) {
@@ -73,8 +77,8 @@ async function remove(
     );
   }
   const what = aggregate === undefined ? 'all events and values' : `the ${aggregate} stream`;
-  const { receipt, canReturn, ...result } = await session.withClient(async (client) => {
-    const canReturn = aggregate === undefined && (await warnOfReturn(session, client, customerId));
+  const { receipt, lone, ...result } = await session.withClient(async (client) => {
+    const lone = aggregate === undefined ? await checkLoneRemoval(session, client, customerId, alone) : {};
     if (!options.yes) await confirmRemoval(session, `${what} of customer ${printable(customerId)}`);
     const removed = await client.remove(customerId, {
       ...session.callOptions,
@@ -85,29 +89,22 @@ async function remove(
     // the person was erased.
     if (removed.removedStreams + removed.removedValues === 0 && looksLikeIdentifier(customerId)) {
       await session.notes.prose('To remove the person that has this identifier, add --person.');
-      return { ...removed, canReturn, receipt: undefined };
+      return { ...removed, lone, receipt: undefined };
     }
     const receipt = options.receipt
       ? await awaitReceipt(session, client, [customerId], 'the removal is done')
       : undefined;
-    return { ...removed, canReturn, receipt };
+    return { ...removed, lone, receipt };
   });
-  const text = resultText(customerId, result);
+  const lines = [resultText(customerId, result), ...leftOutLines(lone)];
   if (session.settings.json)
     await session.out.line(
-      JSON.stringify({
-        customerId,
-        ...(aggregate && { aggregate }),
-        ...result,
-        ...(canReturn && { canReturn }),
-        receipt,
-      }),
+      JSON.stringify({ customerId, ...(aggregate && { aggregate }), ...result, ...lone, receipt }),
     );
+  else if (receipt === undefined) await session.out.line(lines.join('\n'));
   else
     await session.out.line(
-      receipt === undefined
-        ? text
-        : receiptText(session, canReturn ? [text, NOT_SUPPRESSED] : [text], receipt),
+      receiptText(session, lone.canReturn ? [...lines, NOT_SUPPRESSED] : lines, receipt),
     );
   if (receipt?.complete === false) return EXIT.unavailable;
   return result.removedStreams + result.removedValues > 0 ? EXIT.ok : EXIT.notFound;

@@ -302,6 +302,6 @@ function wouldComeAfter(customerId: string, aggregateType: string, newer: number
   return new RingfoldError(
     'INVALID_ARGUMENT',
     `${customerId} has ${counted(newer, 'event')} of ${aggregateType} that the backup does not have, and restored events would ` +
-      'come after them. To replace them, save them with `ringfold export --customer`, and run `ringfold remove`',
+      'come after them. To replace them, save them with `ringfold export --customer`, and run `ringfold remove --alone`',
   );
 }
