@@ -39,10 +39,12 @@ export interface SegmentMember {
   personId: string;
   /** The person's linked customers. */
   customerIds: readonly string[];
-  /** The name in the profile. A masked account gets no `name`, `email` or `traits`. */
+  /** The name in the profile. A masked account gets no `name`, `email`, `phone` or `traits`. */
   name?: string;
   /** The person's address. If the condition requires a consent, it is the address of the customer who gave it. */
   email?: string;
+  /** Chosen like `email`. */
+  phone?: string;
   /** The profile's traits, by name. */
   traits?: Traits;
 }
@@ -111,12 +113,8 @@ export interface SegmentControl {
    * @throws MODEL_OUTDATED if the segment has failed; INVALID_ARGUMENT if its condition changes during the iteration
    */
   members(name: string, options?: CallOptions): AsyncIterable<SegmentMember>;
-  /** The customer's person as `members` would list it now, with its phone number. Undefined if it is not a member. */
-  member(
-    name: string,
-    customerId: string,
-    options?: CallOptions,
-  ): Promise<(SegmentMember & { phone?: string }) | undefined>;
+  /** The customer's person as `members` would list it now. Undefined if it is not a member. */
+  member(name: string, customerId: string, options?: CallOptions): Promise<SegmentMember | undefined>;
   /** Each condition with its value and events. Undefined if the customer's person has no events. */
   why(name: string, customerId: string, options?: CallOptions): Promise<SegmentExplanation | undefined>;
   /** Counts an unsaved condition on a sample of the customers. */

@@ -138,13 +138,19 @@ async function members(
         columns.add(Object.keys(traits));
         if (columns.isFull) break;
       }
-    const heads = ['person', 'name', 'email', 'customers', ...columns.heads.map(printable)];
+    // A table has room for a long list only at its end. In CSV, programs may count on the places of the other columns.
+    const withPhone = <Cell>(cells: readonly (Cell | string)[], phone: string) =>
+      cells.toSpliced(csv ? cells.length : 3, 0, phone);
+    const heads = withPhone(
+      ['person', 'name', 'email', 'customers', ...columns.heads.map(printable)],
+      'phone',
+    );
     const rows = new RowList(session, heads, csv);
     for await (const member of client.segments.members(segmentName, callOptions)) {
-      const { personId, name = '', email = '', customerIds, traits } = member;
+      const { personId, name = '', email = '', phone = '', customerIds, traits } = member;
       for (const trait of Object.keys(traits ?? {})) unseen.delete(trait);
       const cells = [personId, name, email, customerIds.join(' '), ...columns.cellsOf(traits)];
-      await rows.add({ cells, json: member });
+      await rows.add({ cells: withPhone(cells, phone), json: member });
     }
     await rows.end();
     if (csv && rows.count === 0 && !settings.json) await out.line(csvLine(heads));

@@ -22,7 +22,7 @@ afterAll(() => guarded.stop());
 
 it('the command exports CSV that is safe for a spreadsheet, and explains a member', async () => {
   const { stdout, stderr } = await command('members', 'vip', '--csv');
-  expect(stdout).toBe(`person,name,email,customers\nana,"'=Ana, ""A""",ana@example.com,ana\n`);
+  expect(stdout).toBe(`person,name,email,customers,phone\nana,"'=Ana, ""A""",ana@example.com,ana,\n`);
   expect(stderr).toMatch(/1 person, as of \d{4}-/);
   expect((await command('of', 'ana')).stdout).toBe('at-example\nvip\n');
   expect((await command('why', 'vip', 'ana')).stdout).toMatch(

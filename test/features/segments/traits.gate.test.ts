@@ -75,12 +75,12 @@ it('why names the event that has set a trait', async () => {
 
 it('CSV has the chosen traits, and formulas stay text', async () => {
   const csv = (...words: string[]) => command('segments', 'members', 'odd', '--csv', ...words);
-  expect((await csv()).stdout).toBe('person,name,email,customers\nc,,,c\n');
+  expect((await csv()).stdout).toBe('person,name,email,customers,phone\nc,,,c,\n');
   const { stdout, stderr } = await csv('--traits', 'plan,toString,*');
   expect(stdout.split('\n')).toEqual([
     'person,name,email,customers,traits.plan,traits.toString,traits.$source,traits.Company size,traits.Plan,' +
-      `"traits.a;'=b",traits.constructor,traits.topics`,
-    `c,,,c,pro,,ad,-5,"'=1+1",true,x,"[""tea"",7]"`,
+      `"traits.a;'=b",traits.constructor,traits.topics,phone`,
+    `c,,,c,pro,,ad,-5,"'=1+1",true,x,"[""tea"",7]",`,
     '',
   ]);
   expect(stderr).toMatch(/No member has .*: toString\n/);

@@ -60,7 +60,7 @@ class Segment:
 
 @dataclass(frozen=True, slots=True)
 class SegmentMember:
-    """A person. `name`, `email` and `traits` come from the profile, and are None for a masked account."""
+    """A person. The contact data and `traits` come from the profile, and are None for a masked account."""
 
     person_id: str
     customer_ids: list[str]
@@ -68,6 +68,8 @@ class SegmentMember:
     email: str | None
     """If the segment rests on a consent, this is the address of the customer who gave it."""
     traits: dict[str, Any] | None = None
+    phone: str | None = None
+    """Chosen like `email`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -185,7 +187,12 @@ class Segments:
             for one in page.members:
                 traits = json.loads(one.traits) if one.traits else None
                 yield SegmentMember(
-                    one.person_id, list(one.customer_ids), one.name or None, one.email or None, traits
+                    one.person_id,
+                    list(one.customer_ids),
+                    one.name or None,
+                    one.email or None,
+                    traits,
+                    one.phone or None,
                 )
             if not page.next_page_token:
                 return
