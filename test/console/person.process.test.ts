@@ -249,6 +249,48 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await page.getByText('the profile does not show it').waitFor();
   });
 
+  it('saves an edit with the open customer, and a deletion with all', async () => {
+    const address = (street: string) => ({ street, city: 'Lyon', country: 'FR' });
+    await client.append(
+      'ada',
+      onDay(1, 'registered', { name: 'Ada', phone: '111', address: address('Rue 1') }),
+    );
+    await client.append(
+      'ben',
+      onDay(2, 'registered', { name: 'Ben', phone: '222', address: address('Rue 2') }),
+    );
+    await client.link('ada', 'ben');
+    const page = await open('ada');
+    await submit(page, 'Edit contact details', { Name: 'Ada Lima', Street: 'Rue 3', Phone: '' });
+    await button(card(page, 'Contact'), 'Ada Lima').waitFor();
+    await client.unlink('ada', 'ben');
+    expect((await stateOf('ada')).profile).toEqual({ name: 'Ada Lima', address: address('Rue 3') });
+    expect((await stateOf('ben')).profile).toEqual({ name: 'Ben', address: address('Rue 2') });
+  });
+
+  it("makes a corrected address an identifier, and warns if it is another user's", async () => {
+    const signUp = (customerId: string, email: string) =>
+      client.report({ source: 'app', customerId, profile: { email } });
+    await signUp('cyd', 'cyd@exmaple.com');
+    await signUp('dov', 'dov@example.com');
+    const page = await open('cyd');
+    await submit(page, 'Edit contact details', { Email: 'cyd@example.com', Phone: '+49 30 7654321' });
+    const order = { id: 'cyd-1', total: euros(500), placedAt: new Date() };
+    const reported = await client.report({
+      source: 'shop',
+      email: 'cyd@example.com',
+      asOf: new Date(),
+      order,
+    });
+    expect(reported.customerId).toBe('cyd');
+    expect((await client.person({ phone: '+49307654321' }))?.id).toBe('cyd');
+
+    await button(card(page, 'Contact'), 'cyd@example.com').waitFor();
+    await submit(page, 'Edit contact details', { Email: 'dov@example.com' });
+    await page.getByText('do not find this customer by the new email').waitFor();
+    expect((await client.person({ email: 'dov@example.com' }))?.customers).toHaveLength(1);
+  });
+
   it('records a consent with the customer that has the address', async () => {
     await client.append('uma', onDay(1, 'registered', { name: 'Uma' }));
     await client.append('uma-2', onDay(1, 'registered', { email: 'uma@example.com' }));
@@ -394,6 +436,9 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await titlesOf(agent).toEqual(['Note by agent', 'Note', 'Registered']);
     await button(agent, 'Edit contact details').click();
     await textsOf(agent.locator('dialog label:has(input:read-write)')).toEqual(['Phone']);
+    const clerk = await signIn(await guarded.grant('clerk', { read: ['customer'], append }));
+    await submit(clerk, 'Edit contact details', { Phone: '+49 30 1112223' });
+    await clerk.getByText('because your account may not link customers').waitFor();
   });
 
   it('assumes nothing about an aggregate that replaces the built-in customer', async () => {

@@ -32,15 +32,15 @@ it('an export has a column for each trait, up to the limit', () => {
   expect(csvText(rows)).toMatch(/^id,traits\r\n0,"{""t0"":1}"\r\n/);
 });
 
-it("an edit leaves a linked customer's other address alone, and a deletion reaches all", () => {
+it('an edit goes to the open customer, and a deletion reaches all', () => {
   const bo = { name: 'Bo', email: 'bo@example.com', phone: '222' };
   const customers = new Map(Object.entries({ al: { email: 'al@example.com', phone: '111' }, bo }));
   const typed: Record<string, string> = { name: 'Bo', email: 'new@example.com' };
   const changes = contactChanges(bo, (field) => typed[field] ?? '');
   const deletion = { type: 'phone-changed', data: { phone: null } };
   expect(Object.fromEntries(eventsFor(changes, bo, customers, 'al'))).toEqual({
-    al: [deletion],
-    bo: [{ type: 'email-changed', data: { email: typed.email } }, deletion],
+    al: [{ type: 'email-changed', data: { email: typed.email } }, deletion],
+    bo: [deletion],
   });
 });
 

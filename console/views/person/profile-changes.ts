@@ -81,9 +81,9 @@ function jsonIn(text: string): unknown {
 }
 
 /**
- * Returns the events for each customer. A change goes to the customers that have the person's value, and a deletion to all
- * that have any, because links may end. A linked customer's other address stays, since a consent may rest on it.
- * @param mainId gets the values that no customer has yet
+ * Returns the events for each customer. An edit goes to one customer, and wins for the person because it is the latest.
+ * A deletion goes to all that have a value. So an unlink neither leaves an edit with somebody else, nor undoes a deletion.
+ * @param mainId gets the edits
  * @throws if a trait does not fit, because its event would delete the old value
  */
 export function eventsFor(
@@ -96,10 +96,9 @@ export function eventsFor(
   for (const change of changes) {
     const { path, value } = change;
     const [field, trait] = path;
-    const holders = [...customers.keys()].filter((id) => {
-      const own = valueAt(customers.get(id), ...path);
-      return own !== undefined && (value === null || isSameJson(own, valueAt(person, ...path)));
-    });
+    const holders = [...customers.keys()].filter(
+      (id) => value === null && valueAt(customers.get(id), ...path) !== undefined,
+    );
     const event = {
       type: `${field}-changed`,
       data: { [field]: trait === undefined ? value : { [trait]: value } },
@@ -111,6 +110,13 @@ export function eventsFor(
     }
   }
   return events;
+}
+
+/** Returns the new email address and phone number, by their kinds of identifier. */
+export function identifiersIn(changes: readonly ProfileChange[]): [kind: string, value: unknown][] {
+  return changes.flatMap(({ path: [field], value }) =>
+    value !== null && (field === 'email' || field === 'phone') ? [[field, value]] : [],
+  );
 }
 
 function checkFits({ path: [, name], value }: ProfileChange, { traits }: Profile): void {

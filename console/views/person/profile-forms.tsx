@@ -1,18 +1,20 @@
 /** The forms for contact data and traits. */
 import { useState } from 'preact/hooks';
 import type { Profile } from '../../../src/core/shop/customer-state.js';
+import { send } from '../../api.js';
 import { changeEach, useAppend } from '../../append.js';
 import { inWords, printable, rawText, sentence, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
 import { FormField } from '../../parts/form-field.js';
 import type { Outcome } from '../../parts/outcome.js';
-import { mayAppend, useSession } from '../../session.js';
+import { mayAppend, mayChange, type Session, useSession } from '../../session.js';
 import { type FormProps, type PersonProps, textOf } from './forms.js';
 import { type LoadedPerson, loadAgain, loadOwnProfiles, loadPerson, profileOf } from './load-person.js';
 import {
   ADDRESS_FIELDS,
   contactChanges,
   eventsFor,
+  identifiersIn,
   missingIn,
   type ProfileChange,
   TRAIT_TYPES,
@@ -35,18 +37,46 @@ function useProfile(person: LoadedPerson, fields: readonly string[]) {
       append({ customerId, aggregate: 'customer' }, JSON.stringify(events.get(customerId))),
     ).catch(throwAtField());
     if (warning) return warning;
+    const problem = await identifyBy(identifiersIn(changes), mainId, session);
     const missing = missingIn(profileOf((await loadPerson(person.customerId, session))?.state), changes);
-    if (missing.length === 0) return { text: success };
-    const problem =
+    if (missing.length === 0)
+      return problem ? { text: `${success} ${problem}`, isPartial: true } : { text: success };
+    const hidden =
       `the change of ${missing.join(', ')} was recorded, but the profile does not show it. ` +
       'Look in the timeline for an event with a later date';
-    return { text: sentence(problem), isPartial: true };
+    return { text: sentence(hidden), isPartial: true };
   };
   // A masked account would overwrite values that it cannot see.
   const editable = fields.filter(
     (field) => !session.rights?.masked && mayAppend(session, 'customer', `${field}-changed`),
   );
   return { isAllowed: editable.length > 0, editable, save };
+}
+
+/**
+ * Makes new addresses identifiers, as a report would, so that the next order finds the customer. Returns what is wrong.
+ * The form sends no report, because that skips an invalid value, saves the rest, and needs the right to register customers.
+ */
+async function identifyBy(
+  identifiers: readonly [string, unknown][],
+  customerId: string,
+  session: Session,
+): Promise<string | undefined> {
+  if (identifiers.length === 0) return undefined;
+  const unfound = (kinds: string[], reason: string) =>
+    `Orders and reports do not find this customer by the new ${kinds.join(' and ')}, because ${reason}.`;
+  if (!mayChange(session, 'links'))
+    return unfound(
+      identifiers.map(([kind]) => kind),
+      'your account may not link customers',
+    );
+  const request = { customerId, identifiers: Object.fromEntries(identifiers), passive: true };
+  const { refusals } = await send<{ refusals: { kind: string }[] }>('POST', 'persons', request);
+  if (refusals.length === 0) return undefined;
+  return unfound(
+    refusals.map(({ kind }) => kind),
+    'it is somebody else’s, blocked or a placeholder',
+  );
 }
 
 export function EditContact({ person, onDone, short = 'Edit' }: FormProps) {
