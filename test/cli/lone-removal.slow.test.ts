@@ -1,7 +1,6 @@
 /** `ringfold remove` without `--person`: docs/reference/people.md. */
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { startGuardedNode } from '../support/guarded-node.js';
-import { runAt } from '../support/real-node.js';
 
 let guarded: Awaited<ReturnType<typeof startGuardedNode>>;
 let count = 0;
@@ -19,8 +18,7 @@ beforeEach(async () => {
   await guarded.root.report({ source: 'app', customerId: eva, email, profile: { name: 'Eva' } });
 });
 
-const removeAs = (token: string, ...words: string[]) =>
-  runAt(guarded.node, ['remove', ...words, '--yes'], { env: { RINGFOLD_TOKEN: token } });
+const removeAs = (token: string, ...words: string[]) => guarded.command(token, ['remove', ...words, '--yes']);
 const remove = (...words: string[]) => removeAs(guarded.rootToken, ...words);
 const statuses = () => Promise.all([eva, guest].map(async (id) => (await guarded.root.get(id)).status));
 

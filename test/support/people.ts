@@ -13,6 +13,9 @@ export function identifiersOf(ids: Ids): Identifier[] {
   return Object.entries(ids).map(([kind, value]) => ({ kind, value }));
 }
 
+/** Dates an `identify` after every removal, so that it brings a removed person back. */
+export const SIGN_UP = { occurredAtMs: Date.UTC(2200, 0) };
+
 export function anIdentify(
   { customerId, ...ids }: Ids,
   more: Partial<IdentifyRequest> = {},

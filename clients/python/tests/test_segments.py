@@ -36,7 +36,8 @@ class Segments(IsolatedAsyncioTestCase):
         self.assertNotIn("life", await self.segments.all())
 
     async def test_members_are_persons(self) -> None:
-        await self.client.append("ana", Event("registered", {"name": "Ana", "email": "ana@example.com"}))
+        contact = {"name": "Ana", "email": "ana@example.com", "phone": "+4930555"}
+        await self.client.append("ana", Event("registered", contact))
         await self.client.append("ben", tagged("vip"))
         visitor = (await self.client.identify(anonymous="device-1")).customer_id
         assert visitor is not None
@@ -48,7 +49,7 @@ class Segments(IsolatedAsyncioTestCase):
         self.assertEqual(
             members,
             {
-                "ana": SegmentMember("ana", ["ana", visitor], "Ana", "ana@example.com"),
+                "ana": SegmentMember("ana", ["ana", visitor], "Ana", "ana@example.com", phone="+4930555"),
                 "ben": SegmentMember("ben", ["ben"], None, None),
             },
         )

@@ -83,6 +83,11 @@ it('each channel follows its own consent', async () => {
   expect(await listOf('both', { all: [{ consent: EMAIL }, { consent: SMS }] })).toEqual([
     'al al@example.com 222',
   ]);
+  const printed = async (...options: string[]) =>
+    (await guarded.command(guarded.rootToken, ['segments', 'members', 'both', ...options])).stdout;
+  expect(await printed('--csv')).toMatch(/^person,name,email,customers,phone\n.*,222\n$/);
+  expect(await printed()).toMatch(/al@example.com +222 /);
+  expect(JSON.parse(await printed('--json')).phone).toBe('222');
 });
 
 it("a list that rests on no consent has the person's address", async () => {

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../src/core/errors.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { digestKeys, identity } from '../../../src/features/identity/aggregates.js';
 import { anyCall } from '../../support/open-node.js';
-import { anIdentify, orderOnDay } from '../../support/people.js';
+import { anIdentify, orderOnDay, SIGN_UP } from '../../support/people.js';
 import { eventsOf } from '../../support/store-requests.js';
 import { trackerOn } from '../../support/tracker.js';
 import { openFeatureNode } from '../feature-node.js';
@@ -186,7 +186,7 @@ describe.each([0, 1, 2])('before entry %i for a new user with an address and a k
     const { append, removePerson, identify, person } = await crash();
     await append('ada', orderOnDay(1, 'A', 100));
     await removePerson('ada');
-    await identify({ ...ADDRESS, customerId: 'bob' });
+    await identify({ ...ADDRESS, customerId: 'bob' }, SIGN_UP);
     expect([(await person('ada')).ids, (await person(ADDRESS)).ids]).toEqual([[], ['bob']]);
   });
 
@@ -224,7 +224,7 @@ describe('a delayed page view of a cached sender stays out', () => {
     await stepsOf(viewOn(1), false, tracker);
     await removePerson('ada');
     clock.jump(1000);
-    await identify(ADA);
+    await identify(ADA, SIGN_UP);
     await stepsOf({ ...VIEW, messageId: 'new' });
     await stepsOf(viewOn(2), false, tracker);
     expect(await eventsOf(node.store, 'ada', { aggregateType: 'activity' })).toHaveLength(1);
@@ -271,14 +271,14 @@ describe("a user's next page view links a removed person's device that is in use
 
   it('after a view while the device had its owner', async () => {
     const { identify, track, person } = await removeOwner(VIEW);
-    await identify(DEVICE);
+    await identify(DEVICE, SIGN_UP);
     await track(VIEW);
     expect((await person(DEVICE)).personId).toBe('ada');
   });
 
   it('after a view from before the removal', async () => {
     const { identify, track, person } = await removeOwner();
-    await identify(DEVICE);
+    await identify(DEVICE, SIGN_UP);
     await track(viewOn(1));
     expect((await person('ada')).ids).toEqual(['ada']);
     await track(VIEW);
@@ -290,7 +290,7 @@ describe("a user's next page view links a removed person's device that is in use
     const { identify, track, person } = await removeOwner();
     await track(VIEW);
     expect((await person(DEVICE)).ids).toEqual([]);
-    await identify(DEVICE);
+    await identify(DEVICE, SIGN_UP);
     await track(VIEW);
     expect((await person(DEVICE)).personId).toBe('ada');
   });
@@ -385,7 +385,7 @@ describe('the claim of a crashed log-in, whose user is removed before her first 
       await remove();
       await (how === 'ordered'
         ? append('ada', orderOnDay(10_000, 'A', 100))
-        : identify({ customerId: 'ada' }));
+        : identify({ customerId: 'ada' }, SIGN_UP));
     });
     const { customerId } = await visitAsGuest();
     expect([(await person('ada')).ids, (await person(address)).ids]).toEqual([['ada'], [customerId]]);

@@ -174,7 +174,7 @@ describe('restore --customer after remove --person', () => {
   it('leaves a removal from before the backup in force', async () => {
     await start();
     await shop.erase(email);
-    const { customerId, removedAt } = await shop.shop.client.identify({ email });
+    const { customerId, removedAt } = await shop.shop.client.identify({ email }, { occurredAt: soon() });
     const backup = await backUp();
     await shop.erase(email);
     await undo(backup, customerId);

@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../../src/core/errors.js';
 import type { Person } from '../../../../src/core/shop/people.js';
 import { utf8Text } from '../../../../src/lib/binary/bytes.js';
 import type { Prng } from '../../../../src/lib/numbers/prng.js';
-import { anIdentify } from '../../../support/people.js';
+import { anIdentify, SIGN_UP } from '../../../support/people.js';
 import { anAppend, anEvent } from '../../../support/store-requests.js';
 import { foldTogether, Oracle, type OracleCustomer, type OracleEvent } from './oracle.js';
 
@@ -163,7 +163,7 @@ export class PeopleWorkload {
         anonymous: `${name}-d${random.below(3)}`,
       });
       const ids = Object.fromEntries(random.shuffled(all).slice(0, random.between(1, 3)));
-      const send = () => port.call('identify', anIdentify(ids));
+      const send = () => port.call('identify', anIdentify(ids, SIGN_UP));
       return { text: `identify ${JSON.stringify(ids)}`, send, expect: () => Boolean(oracle.identify(ids)) };
     }
     const one = random.pick(oracle.customers);
