@@ -15,7 +15,7 @@ export interface LoneRemoval {
   /** Other systems know the customer by more than its id. */
   readonly canReturn?: true;
   /** The linked known customers, which keep their data. */
-  readonly leftOut?: readonly string[];
+  readonly leftOut?: string[];
 }
 
 /**

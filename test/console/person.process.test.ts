@@ -275,7 +275,7 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await signUp('dov', 'dov@example.com');
     const page = await open('cyd');
     await submit(page, 'Edit contact details', { Email: 'cyd@example.com', Phone: '+49 30 7654321' });
-    const order = { id: 'cyd-1', total: euros(500), placedAt: new Date() };
+    const order = { id: 'cyd-1', totalMinor: 500, currency: 'EUR', placedAt: new Date() };
     const reported = await client.report({
       source: 'shop',
       email: 'cyd@example.com',
