@@ -262,7 +262,7 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await client.link('ada', 'ben');
     const page = await open('ada');
     await submit(page, 'Edit contact details', { Name: 'Ada Lima', Street: 'Rue 3', Phone: '' });
-    await button(card(page, 'Contact'), 'Ada Lima').waitFor();
+    await page.getByText('The contact details were saved.').waitFor();
     await client.unlink('ada', 'ben');
     expect((await stateOf('ada')).profile).toEqual({ name: 'Ada Lima', address: address('Rue 3') });
     expect((await stateOf('ben')).profile).toEqual({ name: 'Ben', address: address('Rue 2') });
