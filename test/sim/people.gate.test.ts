@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { times } from '../support/thorough.js';
+import { isThorough } from '../support/thorough.js';
 import { together } from './named-worlds.js';
 import { PEOPLE_STEPS } from './people-history.js';
 import { ringfoldSubject } from './ringfold-subject.js';
@@ -7,6 +7,9 @@ import { SeedTotals } from './seed-totals.js';
 import { simulate } from './simulation.js';
 import { failureText } from './simulation-result.js';
 import { manyPartitionSplits, people } from './worlds.js';
+
+/** The usual ones are short, and take every step. further-seeds.slow.test.ts has those between them. */
+const SEEDS = isThorough ? Array.from({ length: 300 }, (_, at) => at + 1) : [1, 3, 5, 8];
 
 /** Few seeds draw splits, so every third one gets them. */
 function simulatePeople(seed: number) {
@@ -17,7 +20,7 @@ function simulatePeople(seed: number) {
 it('tracking, links, erasure and segments keep their laws under all faults', async () => {
   // The features need the newest level, so no cluster is upgraded.
   const totals = new SeedTotals({ needsAllFaults: false });
-  for (let seed = 1; seed <= times(8, 300); seed++) {
+  for (const seed of SEEDS) {
     const result = await simulatePeople(seed);
     expect(result.failure && failureText(result)).toBeUndefined();
     totals.add(result);

@@ -3,24 +3,25 @@ import { times } from '../support/thorough.js';
 import { simulateSeeds } from './simulate-seeds.js';
 import { fullDisks, oldDisks, slowReads, throughTwoNodes } from './worlds.js';
 
+// further-seeds.slow.test.ts goes on where these seeds end.
 describe('a cluster of whole nodes in the simulator', () => {
   it('keeps its promises in every seed', async () => {
-    await simulateSeeds(1, times(10, 500));
+    await simulateSeeds(1, times(3, 500));
   });
 
   it('keeps them when disks are full time and again', async () => {
-    await simulateSeeds(1, times(5, 500), fullDisks);
+    await simulateSeeds(1, times(1, 500), fullDisks);
   });
 
   it('keeps them when calls wait for their rows', async () => {
-    await simulateSeeds(1, times(2, 300), slowReads);
+    await simulateSeeds(1, times(1, 300), slowReads);
   });
 
   it('keeps them when nodes are started on old copies of their disks', async () => {
-    await simulateSeeds(1, times(2, 300), oldDisks);
+    await simulateSeeds(1, times(1, 300), oldDisks);
   });
 
   it('keeps them while it shrinks and grows through two nodes', async () => {
-    await simulateSeeds(1, times(2, 300), throughTwoNodes);
+    await simulateSeeds(1, times(1, 300), throughTwoNodes);
   });
 });

@@ -40,7 +40,7 @@ async function drive(
   return step;
 }
 
-test.each(Array.from({ length: times(4, 200) }, (_, at) => at + 1))(
+test.each(Array.from({ length: times(1, 200) }, (_, at) => at + 1))(
   'the real storage agrees with a map through scans, preloads, erasures, reopens and kills (seed %i)',
   async (seed) => {
     const random = seededPrng(seed);

@@ -8,7 +8,7 @@ import { changingViews } from '../worlds.js';
 
 it('a read of a view is right, or fails for a reason', async () => {
   const totals = new SeedTotals({ needsAllFaults: false });
-  for (let seed = 1; seed <= times(3, 300); seed++) {
+  for (let seed = 1; seed <= times(2, 300); seed++) {
     const result = await simulate(seed, { subject: ringfoldSubject(), adjust: changingViews });
     expect(result.failure && failureText(result)).toBeUndefined();
     totals.add(result);

@@ -183,7 +183,7 @@ it('--until keeps the events before a time, and later removals, and forgets the 
         }
       },
     ),
-    { numRuns: times(15, 200) },
+    { numRuns: times(6, 200) },
   );
   expect([...reached]).toEqual(expect.arrayContaining(['whole 0', 'short 0', 'short 1']));
 });

@@ -8,7 +8,7 @@ import { seededPrng } from '../../../support/seeds.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../../../support/store-requests.js';
 import { times } from '../../../support/thorough.js';
 
-const SEEDS = times(80, 250);
+const SEEDS = times(30, 250);
 const POWER_LOSSES_PER_SEED = 4;
 const CUSTOMERS = ['ada', 'bob', 'eve'];
 

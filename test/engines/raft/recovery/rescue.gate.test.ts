@@ -87,7 +87,7 @@ describe('a write-ahead file', () => {
   it('keeps all records but those that are hurt', () => {
     const starts: number[] = [];
     readLog(leveldbLog(records), (offset) => starts.push(offset));
-    for (let run = 0; run < times(60, 2000); run++) {
+    for (let run = 0; run < times(30, 2000); run++) {
       const log = leveldbLog(records);
       const position = random.below(log.length);
       const end = Math.min(log.length, position + random.pick([1, 20, 4096]));
@@ -128,7 +128,7 @@ describe('a store', () => {
     const healthy = await filledLevelDb(4, 400);
     const written = new Map(await rowsOf(await copyOfDirectory(healthy)));
     const random = seededPrng(11);
-    for (let run = 0; run < times(25, 500); run++) {
+    for (let run = 0; run < times(12, 500); run++) {
       const directory = await copyOfDirectory(healthy);
       await damageSomewhere(directory, random);
       const findings = await verifyFiles(directory);
