@@ -41,6 +41,15 @@ export class FrozenShop {
     return OpenedStore.open({ ...options, model: modelFilesOf(this.#level) }, this.#record.tokens?.root);
   }
 
+  /** Opens three nodes. They come back at other addresses, which they learn from the first one. */
+  async openCluster(dataDirOf: (number: number) => string): Promise<OpenedStore[]> {
+    const first = await this.open({ dataDir: dataDirOf(0) });
+    const stores = [first];
+    for (const number of [1, 2])
+      stores.push(await this.open({ dataDir: dataDirOf(number), join: [first.node.gossipAddress] }));
+    return stores;
+  }
+
   /** Checks the store that the release has left, before and after `ringfold upgrade`, and then writes to it. */
   async expectTakenOver(store: OpenedStore): Promise<void> {
     await this.expectAnswers(store);
@@ -66,6 +75,16 @@ export class FrozenShop {
       ...(withRemovals ? ['--removals', list] : []),
     ]);
     return store;
+  }
+
+  /** Adds a backup of the release's directory to the chain in the archive's root, and restores it. */
+  async expectBackupsContinued(root: string, dataDir: string): Promise<void> {
+    const source = await this.open({ dataDir });
+    const backups = join(root, FILES.backups);
+    await source.run(['backup', backups, '--once']);
+    const { stdout } = await source.run(['backup', 'list', backups, '--json']);
+    expect(stdout.match(/"incremental":true/g)).toHaveLength(2);
+    await this.expectAnswers(await this.restore(root, { withRemovals: false }));
   }
 
   /** The earliest backups hold only the customers' histories and values. */

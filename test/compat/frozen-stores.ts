@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
+import { PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import { sql } from '../support/postgres-server.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { archiveOf, FILES } from './freezing/archive.js';
@@ -12,6 +13,11 @@ import type { CONTENTS } from './freezing/contents.js';
 type Name = keyof typeof CONTENTS;
 /** What the release was sent, and what it answered. */
 export type RecordOf<Named extends Name> = Awaited<ReturnType<(typeof CONTENTS)[Named]['fill']>>;
+
+/** Returns the feature levels from this one to that of the previous release. */
+export function levelsFrom(first: number): number[] {
+  return Array.from({ length: PREVIOUS_LEVEL - first + 1 }, (_, at) => first + at);
+}
 
 /**
  * Returns a copy of a store of the embedded engine, which is deleted after the test. Its nodes were killed.

@@ -4,7 +4,7 @@
  * RINGFOLD_TEST_ENGINE chooses the engine, and test/engines/postgres/contract.gate.process.test.ts runs them on PostgreSQL.
  *
  * The files in shop/ are the shop's contract, and the others are the store's. Both run on nodes with the shop, as users
- * have them. test/service/without-features.gate.process.test.ts repeats the store's contract on nodes without it.
+ * have them. The files test/service/without-features.* repeat the store's contract on nodes without it.
  */
 import { beforeAll, describe } from 'vitest';
 import { type Aggregate, customer, customerModel } from '../../src/core/model/index.js';

@@ -6,9 +6,13 @@ import { testsOfChanges } from './tests-of-changes.js';
 const TESTS = testFiles();
 
 it.each([
-  ['src/tools/backup/repository/new-file.ts', ['test/tools/backup/']],
+  ['src/tools/backup/repository/new-file.ts', ['test/compat/frozen-shops', 'test/tools/backup/']],
   ['src/client/index.ts', ['test/client/']],
   ['src/adapters/postgres/pool.ts', ['test/adapters/', 'test/engines/postgres/']],
+  [
+    'src/partition/b.ts',
+    ['test/engines/postgres/newest', 'test/partition/', 'test/service/without-features'],
+  ],
   ['src/main.ts', ['test/cli/']],
   ['src/wiring/run-node.ts', ['test/cli/']],
   ['docs/guides/sql.md', ['test/docs/']],
@@ -39,8 +43,8 @@ it.each([
 });
 
 it('names each test once', () => {
-  const changed = ['src/partition/views/a.ts', 'src/partition/b.ts', 'test/partition/c.ts'];
-  expect(testsOfChanges(changed, TESTS)).toEqual(['test/partition/']);
+  const changed = ['src/client/calls/a.ts', 'src/client/cache/b.ts', 'test/client/c.ts'];
+  expect(testsOfChanges(changed, TESTS)).toEqual(['test/client/']);
 });
 
 it('gives each file of the repository only filters that find tests', () => {

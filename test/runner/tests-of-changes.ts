@@ -6,6 +6,9 @@ import { posix } from 'node:path';
  */
 const SHOP_CASES = ['test/features/', 'test/tools/import/', 'test/tools/sql/feed-folds'];
 
+/** Runs the whole contract on PostgreSQL. The gate does that only with the files that test the engine. */
+const WHOLE_CONTRACT = 'test/engines/postgres/newest';
+
 /** Code whose tests are not, or not only, in the directory with its name. Each key is the beginning of a path. */
 const FURTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
   'src/adapters/openid/': ['test/server/http/'],
@@ -28,10 +31,12 @@ const FURTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
   'src/lib/numbers/': SHOP_CASES,
   'src/lib/text/': SHOP_CASES,
   'src/lib/time/': SHOP_CASES,
+  'src/partition/': [WHOLE_CONTRACT, 'test/service/without-features'],
   'src/server/tracking/': SHOP_CASES,
-  'src/service/shop/': SHOP_CASES,
+  'src/service/shop/': [...SHOP_CASES, WHOLE_CONTRACT],
   'src/service/subscribe/': ['test/tools/backup/positions-after-restore'],
   'src/sources/': SHOP_CASES,
+  'src/tools/backup/': ['test/compat/frozen-shops'],
   'src/tools/backup/removals/listed-suppressions.ts': SHOP_CASES,
   'src/tools/histories/': SHOP_CASES,
   'src/tools/import/': SHOP_CASES,
@@ -44,7 +49,7 @@ const FURTHER_TESTS: Readonly<Record<string, readonly string[]>> = {
   Dockerfile: ['test/deploy/'],
   'docker-compose.yml': ['test/deploy/'],
   'scripts/compose-': ['test/deploy/compose'],
-  'test/contract/': ['test/engines/postgres/newest'],
+  'test/contract/': [WHOLE_CONTRACT, 'test/service/without-features'],
   'test/mutants/': ['planted-bug'],
   'test/scenarios/': ['test/mutants/'],
 };

@@ -1,6 +1,8 @@
 import { it } from 'vitest';
 import { passContract, STORE_CONTRACT, SUITE } from '../contract/run-contract.js';
 
-it("a node without features passes the store's contract", SUITE, async () => {
-  await passContract(STORE_CONTRACT, { RINGFOLD_TEST_FEATURES: 'none' });
+// without-features.process.test.ts runs the other files.
+it("a node without features passes the quick tests of the store's contract", SUITE, async () => {
+  const quick = STORE_CONTRACT.filter((file) => !file.includes('.gate.'));
+  await passContract(quick, { RINGFOLD_TEST_FEATURES: 'none' });
 });

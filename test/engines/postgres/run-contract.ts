@@ -1,5 +1,5 @@
 import { expect, onTestFinished } from 'vitest';
-import { CONTRACT, passContract } from '../../contract/run-contract.js';
+import { CONTRACT, passContract, STORE_CONTRACT } from '../../contract/run-contract.js';
 import { PostgresServer, sql } from '../../support/postgres-server.js';
 
 /** Starts a server without durability, which stops when the test ends. */
@@ -13,10 +13,29 @@ export async function startServer(programs: string): Promise<PostgresServer> {
   return server;
 }
 
-/** These features reach the engine only through calls that the other files test. */
-const ABOVE_THE_ENGINE =
-  /\/(access-report|directory|explain|extension-faults|fold-problems|histories|identify|masks|persons|previous-model|replaced-model|reports|rules|segment-[^.]*|stages|tracked-orders|tracking|webhooks)\./;
-export const ENGINE_FILES = CONTRACT.filter((file) => !ABOVE_THE_ENGINE.test(file));
+/** These files of the store reach the engine only through calls that the other files test. So do the shop's files. */
+const ABOVE_THE_ENGINE = [
+  'absent-views',
+  'consumer-filters',
+  'consumer-start-after-import',
+  'explain',
+  'failing-views',
+  'fold-problems',
+  'histories',
+  'idle-consumers',
+  'previous-model',
+  'removed-totals',
+  'retention-export',
+  'retention-holds',
+  'rules',
+  'shared-folds',
+  'stages',
+];
+export const ENGINE_FILES = [
+  ...STORE_CONTRACT.filter((file) => !ABOVE_THE_ENGINE.some((name) => file.includes(`/${name}.`))),
+  // Segments scan the engine's rows themselves.
+  'test/contract/shop/scans.gate.test.ts',
+];
 
 /** Runs files of test/contract on this database, and fails if a test fails or is left out. */
 export async function passContractOn(
