@@ -58,6 +58,7 @@ export const LAWS: Files = {
     'core/shop/consent-answers',
     'core/shop/sales',
     'features/identity/people-oracle',
+    'features/profiles/crash-law',
     'features/segments/meanings-oracle',
     'features/segments/reference/reference',
   ],

@@ -1,9 +1,11 @@
+import type { SegmentMember } from '../../api/segment-calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Reading } from '../base/reading/reading.js';
+import type { ListedPerson } from '../../core/shop/person-directory.js';
 import { presumedKind } from '../identity/customer-identities.js';
-import { type Predicate, parsePredicate } from '../segments/predicate.js';
+import { namesConsent } from '../segments/consented-contact.js';
+import { parsePredicate } from '../segments/predicate.js';
 import type { CallerParts, DirectoryParts, IdSource } from './dependencies.js';
 import { readRow } from './person-row.js';
 
@@ -12,10 +14,11 @@ export interface Audience {
   /** Lists with the same key share a count. */
   readonly key: string;
   readonly ids: IdSource;
-  /** The segment's condition, whose consents decide which addresses are listed. */
-  readonly predicate?: Predicate | undefined;
-  /** Whether a person who was counted earlier is still in the audience. */
-  has(personId: string, reading: Reading): boolean | Promise<boolean>;
+  /**
+   * Returns undefined if a person who was counted earlier has left the audience. Otherwise it returns what completes the
+   * person's row. Call it before the row's reading, because it stores a withdrawal that is due.
+   */
+  admit(personId: string, context: CallContext): Promise<((row: ListedPerson) => ListedPerson) | undefined>;
 }
 
 export function everybody({ uncheckedCalls, scan }: DirectoryParts): Audience {
@@ -24,12 +27,12 @@ export function everybody({ uncheckedCalls, scan }: DirectoryParts): Audience {
     const { customers, nextPageToken } = await uncheckedCalls().find({ ...all, pageToken }, context);
     return { ids: customers.map(({ customerId }) => customerId), nextPageToken };
   };
-  return { key: '', ids: scan?.source ?? listed, has: () => true };
+  return { key: '', ids: scan?.source ?? listed, admit: async () => (row) => row };
 }
 
 /** @throws unless the caller may use the segment; UNAVAILABLE while it is being built */
 export async function membersOf(
-  { calls, uncheckedCalls, model }: CallerParts,
+  { calls, uncheckedCalls, model, readings }: CallerParts,
   name: string,
   caller: CallContext,
 ): Promise<Audience> {
@@ -41,26 +44,36 @@ export async function membersOf(
       `segment '${name}' is still being built (${builtPercent} %); try again`,
       { details: { isBeingBuilt: true, progress: `${builtPercent} %` } },
     );
-  const isMember = async (customerId: string, reading: Reading) =>
-    (await calls.explainSegment({ name, customerId }, reading)).reason?.holds ?? false;
+  // A failed segment lists nobody: the calls below say why.
+  const isByConsent = status !== 'failed' && namesConsent(parsePredicate(condition, model));
+  const memberOf = async (customerId: string, context: CallContext) =>
+    (await calls.listSegmentMembers({ name, customerId, limit: 1, pageToken: '' }, context)).members[0];
   return {
     // The key includes the time, because a segment that is deleted and defined again may have the same version.
     key: `${name} ${version} ${definedAtMs}`,
-    // A failed segment lists nobody: the calls below say why.
-    predicate: status === 'failed' ? undefined : parsePredicate(condition, model),
     async ids(pageToken, context) {
       const request = { name, limit: LIMITS.pageItemsMax, pageToken };
       const { members, nextPageToken } = await uncheckedCalls().listSegmentMembers(request, context);
       return { ids: members.map(({ personId }) => personId), nextPageToken };
     },
     // Evaluate the condition again, so that an export omits a person who has just withdrawn consent.
-    async has(personId, reading) {
-      if (await isMember(personId, reading)) return true;
+    async admit(personId, context) {
+      let member = await memberOf(personId, context);
       // The list follows presumed links and segments do not, so the member may be another of the person's customers.
-      const row = await readRow(uncheckedCalls(), personId, reading);
-      for (const id of row?.customerIds ?? [])
-        if (id !== personId && presumedKind(id) !== 'anonymous' && (await isMember(id, reading))) return true;
-      return false;
+      const whole = member
+        ? undefined
+        : await readings.run(context, (reading) => readRow(uncheckedCalls(), personId, reading));
+      for (const id of whole?.customerIds ?? [])
+        if (id !== personId && presumedKind(id) !== 'anonymous') member ??= await memberOf(id, context);
+      return (
+        member && ((row) => (isByConsent && row.customerIds.length > 1 ? withContactOf(member, row) : row))
+      );
     },
   };
+}
+
+/** A mailing list shows only the addresses of a linked person that its consents cover. */
+function withContactOf({ name, email, phone }: SegmentMember, row: ListedPerson): ListedPerson {
+  const isReachable = email !== '' || phone !== undefined;
+  return { ...row, name: isReachable ? name || undefined : row.name, email: email || undefined, phone };
 }

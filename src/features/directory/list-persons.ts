@@ -95,15 +95,14 @@ async function readRows(
   // Orders are read without access checks, because the row is already in the read log and no mask covers net sales.
   const listOrders = (request: OrdersRequest, reading: Reading) =>
     within(parts.clock, ORDERS_MS_MAX, parts.uncheckedCalls().listOrders(request, reading));
-  const read = ({ id }: Place) =>
-    parts.readings.run(context, async (reading) => {
-      const row = await withLastSeen(parts.model, reading, async () =>
-        (await audience.has(id, reading))
-          ? await readRow(parts.calls, id, reading, audience.predicate)
-          : undefined,
-      );
-      return row && withNetSales(row, (request) => listOrders(request, reading));
+  const read = async ({ id }: Place) => {
+    const complete = await audience.admit(id, context);
+    if (complete === undefined) return undefined;
+    return await parts.readings.run(context, async (reading) => {
+      const row = await withLastSeen(parts.model, reading, () => readRow(parts.calls, id, reading));
+      return row && withNetSales(complete(row), (request) => listOrders(request, reading));
     });
+  };
   let [readCount, sizeBytes] = [0, 0];
   while (readCount < places.length && sizeBytes < parts.limits.personPageBytesMax) {
     const wave = places.slice(readCount, readCount + READS_AT_ONCE);

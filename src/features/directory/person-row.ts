@@ -8,10 +8,7 @@ import type { ListedPerson } from '../../core/shop/person-directory.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { Reading } from '../base/reading/reading.js';
-import { LINEARIZABLE } from '../base/reserved-streams.js';
 import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
-import { consentedContact, lastWithdrawalMs, purposesBehind } from '../segments/consented-contact.js';
-import type { Predicate } from '../segments/predicate.js';
 import { netSalesInState } from './net-sales.js';
 
 /**
@@ -22,48 +19,20 @@ const CONTACT_LENGTH_MAX = 320;
 /**
  * Reads the person of a customer, as a row of the list. Returns undefined if the customer has no events any more. A person
  * whose state cannot be computed is still listed, so that somebody can open it.
- * @param predicate the condition of the segment that is listed
  */
 export async function readRow(
   calls: Calls,
   customerId: string,
   context: Reading,
-  predicate?: Predicate,
 ): Promise<ListedPerson | undefined> {
   try {
     const person = await calls.getPerson({ who: customerId, aggregateType: 'customer' }, context);
-    if (person.personId === '') return undefined;
-    const row = rowOf(person);
-    const purposes =
-      predicate && person.customers.length > 1 ? purposesBehind(predicate, stateOf(person)) : [];
-    if (purposes.length === 0) return row;
-    const customers = person.customers.map(async (customer) => ({
-      ...customer,
-      state: await ownStateOf(calls, customer.customerId, context),
-    }));
-    const linked = { ...person, customers: await Promise.all(customers) };
-    const withdrawals = {
-      lastWithdrawalMs: (id: string, purpose: string) => lastWithdrawalMs(id, purpose, context),
-    };
-    return { ...row, ...(await consentedContact(row, linked, purposes, withdrawals)) };
+    return person.personId === '' ? undefined : rowOf(person);
   } catch (thrown) {
     const { code } = RingfoldError.from(thrown);
     if (code !== 'FOLD_FAILED' && code !== 'REQUEST_TOO_LARGE' && code !== 'MODEL_OUTDATED') throw thrown;
     return { id: customerId, customerIds: [customerId], unreadable: true };
   }
-}
-
-/** Reads one customer's own state through the caller's `get`, so that the caller's mask applies. */
-async function ownStateOf(calls: Pick<Calls, 'get'>, customerId: string, reading: Reading): Promise<unknown> {
-  const head = await reading.headToRead(customerId, 'customer');
-  if (head === undefined) return undefined;
-  const asOf = { kind: 'revision', revision: head.lastRevision } as const;
-  const found = await calls.get({ customerId, aggregateType: 'customer', asOf, ...LINEARIZABLE }, reading);
-  return found.status === 'found' ? stateOf(found) : undefined;
-}
-
-function stateOf({ state }: Pick<Person, 'state'>): unknown {
-  return state.length > 0 ? parseJsonBytes(state) : undefined;
 }
 
 function rowOf(person: Person): ListedPerson {

@@ -234,8 +234,7 @@ function identifiedBy(
       facts.formerAddress === undefined &&
       result.refusals.every(({ reason }) => reason === 'junk' || reason === 'blocked'),
     namesWithWithdrawals: usedNames(facts, plan).filter(
-      (one) =>
-        !isDevice(one) && (one.removedAtMs > 0 || (one.hasUnclaimedWithdrawals && status === 'created')),
+      (one) => !isDevice(one) && (one.removedAtMs > 0 || one.hasWithdrawals),
     ),
   };
 }

@@ -190,7 +190,7 @@ export interface Restriction {
   readonly earlierMs?: readonly number[];
   /** The times of the removals that were undone. */
   readonly liftedMs?: readonly number[];
-  /** By purpose: the latest withdrawal. It applies if the removal is undone, or if it is later and the person comes back. */
+  /** By purpose: the latest withdrawal. It applies to the next holder, unless it precedes a person's removal that stands. */
   readonly withdrawals?: TimesByPurpose;
   /** For an email address or a phone number: its latest opt-outs. */
   readonly optOuts?: TimesByPurpose;

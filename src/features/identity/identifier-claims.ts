@@ -40,8 +40,8 @@ export interface CheckedRestriction
   extends Required<
     Pick<Restriction, 'removedAtMs' | 'isBlocked' | 'recordIds' | 'handoversMs' | 'tombstones'>
   > {
-  /** Only from `inspect`: withdrawals are kept for the identifier, and no customer has claimed it. */
-  readonly hasUnclaimedWithdrawals?: true;
+  /** Only from `inspect`: withdrawals are kept for the identifier's holder. */
+  readonly hasWithdrawals?: true;
   /** The revision of the stream that a suppression would be appended to. */
   readonly revision: number | undefined;
 }
@@ -114,9 +114,7 @@ export class Claims {
     const hasWithdrawals =
       checked.handoversMs.length === 0 &&
       restrictions.some((found) => found?.state.withdrawals !== undefined);
-    if (!hasWithdrawals || (await this.#claimsAt(hiddenIds, context, read)).length > 0)
-      return { restriction: checked, lookup };
-    return { restriction: { ...checked, hasUnclaimedWithdrawals: true }, lookup };
+    return { restriction: hasWithdrawals ? { ...checked, hasWithdrawals } : checked, lookup };
   }
 
   /**
@@ -246,18 +244,17 @@ export class Claims {
     await this.#restrict(identifier, events, context);
   }
 
-  /** Keeps withdrawals for a suppressed identifier. One from before the removal counts only if that is undone. */
+  /** Keeps withdrawals for a name's next holder. One from before a person's removal counts only if that is undone. */
   async keepWithdrawals(
     identifier: Identifier,
     withdrawals: readonly Withdrawal[],
     context: CallContext,
   ): Promise<void> {
-    const { removedAtMs } = await this.restrictionOf(identifier, context);
     const kept = await this.withdrawalsOf(identifier, context, Number.NEGATIVE_INFINITY);
     const events = withdrawals
       .filter(({ purpose, atMs }) => !kept.some((one) => one.purpose === purpose && one.atMs >= atMs))
       .map(({ purpose, atMs }) => ({ type: 'withdrawn', data: { purpose, atMs } }) as const);
-    if (removedAtMs === 0 || events.length === 0) return;
+    if (events.length === 0) return;
     await this.#restrict(identifier, events, context);
     const purposes = new Set([...kept, ...withdrawals].map(({ purpose }) => purpose));
     if (purposes.size > CUSTOMER_STATE_LIMITS.purposesMax) this.drops.record('withdrawals');

@@ -211,7 +211,7 @@ async function endLink(
   const separateProfiles = async () => {
     await retractContact(services, sideOf(one, person), other, context);
     await retractContact(services, sideOf(other, person), one, context);
-    for (const { customerId } of [one, other]) await services.weighRemaining(customerId, context);
+    for (const { customerId } of [one, other]) await services.reconcile(customerId, context);
   };
   // Do it before the link ends, because a retry finds the other side only through it. Do it again afterwards, because
   // a concurrent sale may have added a contact, and because readers follow a link that is not disproved until it ends.

@@ -22,10 +22,10 @@ export interface IdentityEnvironment extends ReadingsEnvironment, HiddenIdsEnvir
 /** What the calls about people share on one node. */
 export type IdentityServices = ReturnType<typeof identityServices>;
 
-/** @param weighRemaining as `ConsentMarks.weighRemaining`, which needs these services itself */
+/** @param reconcile ends the consents of a customer's person that no longer count. It needs these services itself. */
 export function identityServices(
   environment: IdentityEnvironment,
-  weighRemaining: (customerId: string, context: CallContext) => Promise<void>,
+  reconcile: (customerId: string, context: CallContext) => Promise<void>,
 ) {
   const { model, clock, random } = environment;
   const readings = new Readings(environment);
@@ -53,7 +53,7 @@ export function identityServices(
     claims,
     links,
     ownAddresses,
-    weighRemaining,
+    reconcile,
     optOuts: new AddressOptOuts({ streams, hiddenIds, drops }),
     addresses: new EmailCustomerIds({ ownAddresses, streams, identities, claims, links }),
   };

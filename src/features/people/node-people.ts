@@ -63,6 +63,7 @@ import {
   retractContactsBefore,
 } from '../identity/provisional-links.js';
 import { findMentions, redactMentions } from '../identity/redact-mentions.js';
+import { Marks } from '../identity/sale-marks.js';
 import { recordIdentifier } from '../identity/sales-for-removal.js';
 import { type IdentityEnvironment, type IdentityServices, identityServices } from '../identity/services.js';
 import { isOvertakenAtAddress, linkedStrangers, reusedAddresses } from '../person-reads/doubtful-links.js';
@@ -70,9 +71,9 @@ import { PersonHistories, type PersonState } from '../person-reads/person-histor
 import { customerIdOf, type LinkedCustomers, readPerson } from '../person-reads/person-reading.js';
 import { relatedCustomers } from '../person-reads/related-customers.js';
 import { listRefusals } from '../person-reads/review-list.js';
-import { ConsentMarks } from '../profiles/consent-marks.js';
 import { idsWithProfile } from '../profiles/profile-streams.js';
-import { type ProfiledPerson, ProfileWriter } from '../profiles/profile-writer.js';
+import { ProfileWriter } from '../profiles/profile-writer.js';
+import type { ProfiledPerson } from '../profiles/reconciler.js';
 import { fieldWarning, overfullWarning } from '../profiles/warnings.js';
 import { unfinishedRemovalOf } from '../removal/removal-record.js';
 import { removePerson, type SettleSales } from '../removal/remove-person.js';
@@ -81,17 +82,18 @@ import { removePerson, type SettleSales } from '../removal/remove-person.js';
 const BATCH_BYTES_MAX = 256 * 1024;
 const EVENT_BYTES = 400;
 
+const AFTER_LINK = { mayGive: true, isOwnSettled: true, leavesMark: true };
+
 /** The calls about people. Any node can answer them, because they only use other calls. */
 export class NodePeople implements People {
   readonly services: IdentityServices;
   readonly histories: PersonHistories;
   readonly profiles: ProfileWriter;
-  readonly consentMarks: ConsentMarks;
   readonly earlyReads: EarlyNameReads;
 
   constructor(environment: IdentityEnvironment) {
     this.services = identityServices(environment, (id, context) =>
-      this.consentMarks.weighRemaining(id, context),
+      this.profiles.reconciler.reconcileOrMark(id, context),
     );
     this.earlyReads = new EarlyNameReads(this.services);
     this.histories = new PersonHistories(this.services);
@@ -107,6 +109,8 @@ export class NodePeople implements People {
       updates: this.services.updates,
       drops: this.services.drops,
       optOuts: this.services.optOuts,
+      claims: this.services.claims,
+      marks: new Marks(this.services),
       personOf: (recipient, context) => this.#profiledPerson(recipient, context),
       settleLinks,
       hasReusedAddress: async (id, context) => {
@@ -115,7 +119,6 @@ export class NodePeople implements People {
         return isListed || (await isOvertakenAtAddress(this.services, known, context));
       },
     });
-    this.consentMarks = new ConsentMarks(this.profiles, this.services);
   }
 
   /**
@@ -159,12 +162,11 @@ export class NodePeople implements People {
       const found = typeof end === 'string' ? undefined : end;
       for (const customerId of joinedIds) {
         const likelyReads = customerId === found?.identified.customerId ? found.likelyReads : undefined;
-        const profiles = await this.profiles.afterLink(
-          { customerId, likelyReads },
+        const { linkedProfiles } = await this.profiles.reconciler.reconcile(
+          { customerId, likelyReads, isImported: request.isImported, ...AFTER_LINK },
           context,
-          request.isImported,
         );
-        for (const part of overfullParts(profiles)) this.services.drops.record(part);
+        for (const part of overfullParts(linkedProfiles)) this.services.drops.record(part);
       }
       // A handover ends its attempt, so a later one reports it.
       hasPassedOn ||= end === 'passed-on';
@@ -240,7 +242,10 @@ export class NodePeople implements People {
       ...(customerId ? [{ kind: CUSTOMER_ID, value: customerId }] : []),
       ...identifiers.map(normalized),
     ];
-    for (const name of names) await this.services.claims.keepWithdrawals(name, withdrawals, context);
+    const { claims } = this.services;
+    for (const name of names)
+      if ((await claims.restrictionOf(name, context)).removedAtMs > 0)
+        await claims.keepWithdrawals(name, withdrawals, context);
   }
 
   async applyWithdrawals(
@@ -301,7 +306,10 @@ export class NodePeople implements People {
     if (!isJoined(outcome)) throw refusedLink(outcome, second);
     // Check the provisional links again, because the new link may bring in an email address that disproves one.
     if (hasProvisionalLinks) await endDisprovedLinks(this.services, first.customerId, context);
-    const profiles = await this.profiles.afterLink(first, context);
+    const { linkedProfiles: profiles } = await this.profiles.reconciler.reconcile(
+      { customerId: first.customerId, ...AFTER_LINK },
+      context,
+    );
     const person = await this.identitiesOf(request.customerId, context);
     const joinedIds = isNew ? [one.customerId, other.customerId] : [];
     const warnings = (await linkedStrangers(this.services, person, joinedIds, context)).map(differenceText);
@@ -338,7 +346,8 @@ export class NodePeople implements People {
       for (const customer of pair)
         if ((await this.services.identities.presence(customer, context)) === 'not_found')
           throw nobody(customer);
-    await this.profiles.restateApart(pair, context);
+    const apart = { customerId: request.customerId, formerPartnerId: request.otherId };
+    await this.profiles.reconciler.reconcile({ ...apart, mayGive: true, leavesMark: true }, context);
     const person = await this.identitiesOf(request.customerId, context);
     const remainingPath = pathBetween(linksOf(person), request.customerId, request.otherId);
     return { isChanged, personId: person[0]!.customerId, sharedOrders: [], remainingPath, warnings: [] };

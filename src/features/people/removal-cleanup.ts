@@ -1,95 +1,250 @@
-import type { Submitter } from '../../api/call.js';
+/**
+ * The steps around the removal of one customer, or of its stream `customer`. A removal deletes links and answers, so it
+ * decides about consents first: a kill then leaves the customer stored, and a repeat finishes. No removal brings a
+ * consent into force.
+ */
 import { CUSTOMER } from '../../core/access/caller.js';
-import type { Consistency, CustomerStore, RemoveRequest, RemoveResult } from '../../core/customer-store.js';
+import type { CallContext, CustomerStore, RemoveRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { messageForLog } from '../../core/model/failure-for-log.js';
 import { stateOf } from '../../core/model/stored-json.js';
+import { untilDecided } from '../../core/retry-budget.js';
+import { addressIn } from '../../core/shop/profile/address-opt-outs.js';
+import { RESTATED } from '../../core/shop/profile/change.js';
 import { consentEntryKind } from '../../core/shop/profile/consent-answers.js';
-import type { StatedTimes } from '../../core/shop/profile/facts.js';
+import { purposesOf } from '../../core/shop/profile/decide-consents.js';
+import { withdrawalsIn } from '../../core/shop/profile/due-consents.js';
+import type { StoredProfile } from '../../core/shop/profile/facts.js';
+import { WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
+import type { Withdrawal } from '../../core/shop/suppression.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import { InnerContext } from '../base/reserved-streams.js';
-import { identity } from '../identity/aggregates.js';
+import { currentCustomer } from '../base/read-built-in-customer.js';
+import { type FeatureCalls, InnerContext, LINEARIZABLE } from '../base/reserved-streams.js';
+import { type IdentityState, identity } from '../identity/aggregates.js';
+import { ANONYMOUS, CUSTOMER_ID, EMAIL, isJunk, PHONE } from '../identity/identifiers.js';
+import { unconfirmedDeviceIds } from '../identity/link-evidence.js';
+import { groupsOf, isKnown, linksOf } from '../identity/person-graph.js';
 import { statedTimes } from '../identity/stated-times.js';
+import { readPerson } from '../person-reads/person-reading.js';
+import { idsWithProfile } from '../profiles/profile-streams.js';
+import type { Side } from '../profiles/reconciler.js';
+import { storedWithdrawals } from '../removal/removal-scope.js';
 import type { NodePeople } from './node-people.js';
 
-const UNWEIGHED =
-  "consents were not compared again after a linked customer's removal, so a repeated one may stay until the next report or list";
+const WITHDRAWALS_STAY =
+  'a removed stream customer keeps its withdrawals of consent, because another partition could not take them';
+const UNRECONCILED =
+  "consents were not compared again after a linked customer's removal; mailing lists check them when they are read";
 
-/**
- * After a customer is removed, also clears its claims on identifiers, and the links to it that other customers store.
- * The removal is submitted without waiting for anything, so that it keeps its place among the customer's writes.
- *
- * The linked customers' consents are weighed again, also if only the stream `customer` is removed. If that fails and no
- * mark can be stored either, a consent that counted before the removal stays until the person's next statement. No other
- * consent comes into force: `restatedConsents` orders the events so that any customer can leave.
- * @param local the calls of this node, which owns the customer if the removal succeeds
- */
-export function withRemovalCleanup(
-  local: Pick<CustomerStore, 'get'> & { readonly remove: Submitter<RemoveRequest, RemoveResult> },
-  people: NodePeople,
-  logger: Logger,
-): Submitter<RemoveRequest, RemoveResult> {
-  return {
-    submit(request, context, reply) {
-      const { customerId, aggregateType } = request;
-      const isWhole = aggregateType === undefined;
-      if (!isWhole && aggregateType !== CUSTOMER) return local.remove.submit(request, context, reply);
-      const inner = { principal: context.principal, deadlineMs: context.deadlineMs };
-      const lookUp = async (type: string, consistency: Consistency) => {
-        const found = await local.get(
-          { customerId, aggregateType: type, consistency, sessionToken: '' },
-          inner,
-        );
-        return found.status === 'found' ? found : undefined;
-      };
-      // Read each stream twice. The eventual read may miss a write that was just acknowledged, and the linearizable
-      // one may not run until after the removal.
-      const lookUpTwice = (type: string) =>
-        Promise.all([
-          lookUp(type, 'eventual').catch(() => undefined),
-          lookUp(type, 'linearizable').catch(() => undefined),
-        ]);
-      const [lookups, profileLookups] = [lookUpTwice(identity.type), lookUpTwice(statedTimes.type)];
-      const forget = async () => {
-        const [early, late] = await lookups;
-        if (early !== undefined) await people.forget(customerId, stateOf(identity, early), context);
-        if (late === undefined || late.revision === early?.revision) return;
-        // If the customer has begun anew, the claims and links may be its new ones.
-        if ((await people.services.identities.read(customerId, inner)).revision === undefined)
-          await people.forget(customerId, stateOf(identity, late), context);
-      };
-      const weighConsents = async () => {
-        const links = (await lookups).flatMap((found) => (found ? stateOf(identity, found).links : []));
-        const isOnlyLink = links.every((half) => half.customerId === links[0]!.customerId);
-        const hasAnswers = (await profileLookups).some(
-          (found) => found && hasConsentAnswers(stateOf(statedTimes, found)),
-        );
-        // A customer with several links also takes the answers of one partner away from the others.
-        if (isOnlyLink && !hasAnswers) return;
-        const ids = new Set(links.filter((half) => !half.isAnonymous).map((half) => half.customerId));
-        await Promise.all(
-          [...ids].map((id) => people.consentMarks.weighRemaining(id, new InnerContext(context))),
-        );
-      };
-      const finish = async (result: RemoveResult) => {
-        const { clock } = people.services;
-        // A node that does not answer must not keep the result from the caller.
-        const halfOfTimeLeftMs = (context.deadlineMs - clock.monotonicMs()) / 2;
-        const weighed = weighConsents().catch((thrown) =>
-          logger.warn({ code: RingfoldError.from(thrown).code }, UNWEIGHED),
-        );
-        // The removal has succeeded either way. Readers ignore a claim or link that is left, and the next claim clears it.
-        await Promise.allSettled([isWhole && forget(), within(clock, halfOfTimeLeftMs, weighed)]);
-        return result;
-      };
-      local.remove.submit(request, context, {
-        resolve: (result) => void finish(result).then((finished) => reply.resolve(finished)),
-        reject: (error) => reply.reject(error),
-      });
-    },
-  };
+/** What a removal is about to delete. */
+interface Leaving extends StoredProfile {
+  readonly customerId: string;
+  readonly identity: IdentityState | undefined;
 }
 
-function hasConsentAnswers(times: StatedTimes): boolean {
-  return Object.keys(times).some((key) => consentEntryKind(key) !== undefined);
+export class RemovalCleanup {
+  readonly #local: Pick<CustomerStore, 'get'> & Pick<FeatureCalls, 'read'>;
+  readonly #people: NodePeople;
+  readonly #logger: Logger;
+
+  /** @param local the calls of this node, which owns the customer if the removal succeeds */
+  constructor(
+    local: Pick<CustomerStore, 'get'> & Pick<FeatureCalls, 'read'>,
+    people: NodePeople,
+    logger: Logger,
+  ) {
+    this.#local = local;
+    this.#people = people;
+    this.#logger = logger;
+  }
+
+  /**
+   * Does what must precede a removal, and returns what follows it. Only a customer with answers about a consent, or
+   * between linked customers, needs other partitions. It never writes to the customer itself.
+   * @throws UNAVAILABLE if a whole customer needs a partition that is down
+   */
+  async prepare(request: RemoveRequest, context: CallContext): Promise<() => Promise<unknown>> {
+    const { customerId } = request;
+    const isWhole = request.aggregateType === undefined;
+    let leaving = await this.#read(customerId, context);
+    let reconcileAfter = async (): Promise<unknown> => undefined;
+    const { reconciler, streams } = this.#people.profiles;
+    if (streams.keepsTimes && bearsOnConsents(leaving, isWhole)) {
+      const limited = this.#halfOf(context);
+      try {
+        const heirIds = await untilDecided('the customer', limited, async () => {
+          const decided = leaving;
+          const ids = await this.#decide(decided, isWhole, limited);
+          // A statement may have come meanwhile.
+          leaving = await this.#read(customerId, context);
+          return consentsText(leaving) === consentsText(decided) ? ids : undefined;
+        });
+        reconcileAfter = () => Promise.all(heirIds.map((id) => reconciler.reconcileOrMark(id, context)));
+      } catch (thrown) {
+        if (isWhole) throw notRemoved(RingfoldError.from(thrown));
+        reconcileAfter = () => this.#restoreWithdrawals(leaving, context);
+      }
+    }
+    return () => {
+      const { clock } = this.#people.services;
+      const reconciled = reconcileAfter().catch((thrown) =>
+        this.#logger.warn({ code: RingfoldError.from(thrown).code }, UNRECONCILED),
+      );
+      // The removal has succeeded either way. Readers ignore a claim or link that is left, and the next claim clears it.
+      return Promise.allSettled([
+        isWhole && leaving.identity && this.#people.forget(customerId, leaving.identity, context),
+        // A node that does not answer must not keep the result from the caller.
+        within(clock, (context.deadlineMs - clock.monotonicMs()) / 2, reconciled),
+      ]);
+    };
+  }
+
+  /** Stores the consents as they must be without the customer. Returns one customer of each person that remains. */
+  async #decide(leaving: Leaving, isWhole: boolean, context: CallContext): Promise<string[]> {
+    const { customerId } = leaving;
+    await this.#keepWithdrawals(leaving, context);
+    let sides: Side[] = [];
+    const readSides = async () => {
+      sides = await this.#sidesWithout(customerId, isWhole, context);
+      return sides;
+    };
+    const optOuts = await this.#forgottenWithdrawals(leaving, context);
+    await this.#people.profiles.reconciler.reconcileSides({ customerId, optOuts }, readSides, context);
+    return sides.flatMap(({ heirIds = [] }) => heirIds.slice(0, 1));
+  }
+
+  /**
+   * A partition that stays down must not block an erasure. So if nobody else can take the withdrawals of a removed stream,
+   * they go back to its customer, who is still linked.
+   */
+  async #restoreWithdrawals(leaving: Leaving, context: CallContext): Promise<void> {
+    const { customerId } = leaving;
+    const { profiles, services } = this.#people;
+    const events = withdrawalsIn(leaving).map(({ purpose, atMs }) => ({
+      type: WITHDRAWN,
+      data: { purpose },
+      occurredAtMs: atMs,
+    }));
+    if (events.length === 0) return await profiles.reconciler.reconcileOrMark(customerId, context);
+    this.#logger.warn({}, WITHDRAWALS_STAY);
+    // A plain write needs no other partition, and its check marks the customer.
+    const change = { streams: profiles.streams.streamsOf({ events, times: {} }, RESTATED) };
+    const wanted = profiles.streams.wanted(customerId, () => change);
+    await services.updates.update(customerId, wanted, (same) => same, new InnerContext(context));
+  }
+
+  /** A stream that cannot be read counts as empty, so that damage or a failing model stops no removal. */
+  async #read(customerId: string, caller: CallContext): Promise<Leaving> {
+    const context = localContext(caller);
+    const lookUp = async ({ type }: { type: string }) => {
+      const found = await this.#local.get({ customerId, aggregateType: type, ...LINEARIZABLE }, context);
+      return found.status === 'found' ? found : undefined;
+    };
+    const { model } = this.#people.services;
+    const [ofIdentity, ofTimes, state] = await Promise.all([
+      lookUp(identity).catch(unlessRetryable),
+      lookUp(statedTimes).catch(unlessRetryable),
+      this.#people.profiles.streams.keepsTimes
+        ? currentCustomer({ calls: this.#local, model }, customerId, context).catch(unlessRetryable)
+        : undefined,
+    ]);
+    const times = ofTimes ? stateOf(statedTimes, ofTimes) : {};
+    return { customerId, identity: ofIdentity && stateOf(identity, ofIdentity), state, times };
+  }
+
+  /** Keeps the customer's withdrawals under the digests of its names, for whoever takes one of them later. */
+  async #keepWithdrawals(leaving: Leaving, context: CallContext): Promise<void> {
+    const { hiddenIds, claims, addresses } = this.#people.services;
+    const { customerId } = leaving;
+    const withdrawals = withdrawalsIn(leaving);
+    if (withdrawals.length === 0) return;
+    await hiddenIds.loadOrCreate(context);
+    // A phone number or a device may be shared with somebody who has not withdrawn.
+    const held = leaving.identity?.identifiers.filter(({ kind }) => kind !== PHONE && kind !== ANONYMOUS);
+    const names = [{ kind: CUSTOMER_ID, value: customerId }, ...(held ?? [])];
+    const address = { kind: EMAIL, value: addressIn(leaving, 'email') };
+    if (!isJunk(address) && (await addresses.holder(address, context)) === undefined) names.push(address);
+    for (const name of names) await claims.keepWithdrawals(name, withdrawals, context);
+  }
+
+  /** Without `$profile`, only the events show a withdrawal that the customer's later consent has replaced. */
+  async #forgottenWithdrawals(leaving: Leaving, context: CallContext): Promise<Withdrawal[]> {
+    const { services } = this.#people;
+    if (consentKeysOf(leaving).length > 0 || !leaving.identity?.links.length) return [];
+    return await storedWithdrawals(
+      services,
+      [await services.identities.read(leaving.customerId, context)],
+      context,
+    );
+  }
+
+  /** Returns the persons that a removal leaves, and the customer itself. Its direct partners are the heirs. */
+  #sidesWithout(customerId: string, isWhole: boolean, context: CallContext): Promise<Side[]> {
+    const { services } = this.#people;
+    return services.readings.glance(context, async (reading) => {
+      const { customers } = (await readPerson(services, customerId, reading)).person;
+      const unconfirmedIds = unconfirmedDeviceIds(customers);
+      if (unconfirmedIds.includes(customerId)) return [];
+      const others = customers.filter(
+        (one) => one.customerId !== customerId && !unconfirmedIds.includes(one.customerId),
+      );
+      const profiledIds = await idsWithProfile(others, reading);
+      const groupOf = groupsOf(linksOf(isWhole ? others : customers));
+      const isPartner = ({ links }: (typeof others)[number]) =>
+        links.some((half) => half.customerId === customerId);
+      const sides = [...groupBy(others, (one) => groupOf(one.customerId)).values()].map((side) => {
+        // A device without a profile has no consent to end, and nothing to be mailed at.
+        const kept = side.filter(
+          (one) => profiledIds.includes(one.customerId) || (isKnown(one) && isPartner(one)),
+        );
+        const idsOf = (some: typeof side) => some.map((one) => one.customerId);
+        const partners = kept.filter(isPartner);
+        return { customerIds: idsOf(kept), heirIds: idsOf(partners.length > 0 ? partners : kept) };
+      });
+      return [...sides, { customerIds: [customerId], isLeaving: true }];
+    });
+  }
+
+  /** The other half of the time is for the removal, or for an error to reach the caller. */
+  #halfOf({ principal, deadlineMs }: CallContext): CallContext {
+    const nowMs = this.#people.services.clock.monotonicMs();
+    return new InnerContext({ principal, deadlineMs: (nowMs + deadlineMs) / 2 });
+  }
+}
+
+/** Whether another customer's consent, or a later one under the same name, can depend on this customer. */
+function bearsOnConsents(leaving: Leaving, isWhole: boolean): boolean {
+  if (withdrawalsIn(leaving).length > 0) return true;
+  const links = leaving.identity?.links ?? [];
+  if (links.every((half) => half.isAnonymous)) return false;
+  // A customer with several links also takes the answers of one partner away from the others.
+  const isBridge = isWhole && links.some((half) => half.customerId !== links[0]!.customerId);
+  return isBridge || purposesOf([leaving]).length > 0 || consentKeysOf(leaving).length > 0;
+}
+
+function consentKeysOf({ times }: StoredProfile): string[] {
+  return Object.keys(times).filter((key) => consentEntryKind(key) !== undefined);
+}
+
+function consentsText(leaving: Leaving): string {
+  return JSON.stringify([leaving.state?.consents, consentKeysOf(leaving).map((key) => leaving.times[key])]);
+}
+
+function localContext({ principal, deadlineMs }: CallContext): CallContext {
+  return { principal, deadlineMs };
+}
+
+function unlessRetryable(thrown: unknown): undefined {
+  if (RingfoldError.from(thrown).retryable) throw thrown;
+}
+
+function notRemoved(cause: RingfoldError): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    `the customer is not removed, because its opt-outs must be kept first: ${messageForLog(cause)}. ` +
+      `Try again later. To erase its data at once, first remove only its stream ${CUSTOMER} (--aggregate ${CUSTOMER})`,
+    { cause },
+  );
 }

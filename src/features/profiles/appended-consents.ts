@@ -7,16 +7,32 @@
  * write's own entry would need a second entry to clear it, after every such write. So a node that is killed before its
  * answer may leave no mark. The caller's retry runs the check again.
  */
-import type { CallContext, ProposedEvent } from '../../core/customer-store.js';
-import { GIVEN, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
+import type { CallContext, ProposedEvent, ReadRequest, WriteRequest } from '../../core/customer-store.js';
+import { isWithdrawal, isYes, latestMs } from '../../core/shop/profile/consent-answers.js';
+import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
+import { ignoredWithdrawalTimes } from '../../core/shop/profile/due-consents.js';
+import { pathOf } from '../../core/shop/profile/facts.js';
+import { fieldOf, GIVEN, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
+import type { Withdrawal } from '../../core/shop/suppression.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
+import { InnerContext } from '../base/reserved-streams.js';
+import { isConsentMark, Marks } from '../identity/sale-marks.js';
+import type { IdentityServices } from '../identity/services.js';
 import type { StoredRange, StoredWrite, WriteCheck } from './checked-writes.js';
-import type { ConsentMarks } from './consent-marks.js';
+import { answersOf, type BoundProfile } from './inherited-opt-outs.js';
 import type { ProfileWriter } from './profile-writer.js';
 import { type PeekState, peekLinks } from './room-check.js';
 import { type FieldWarning, fieldWarning, noticeWarnings } from './warnings.js';
+
+/** What is known of the plain writes after which a customer's consents are weighed. */
+interface Appended extends Pick<WriteRequest, 'customerId' | 'isImported'> {
+  /** The dates of their withdrawals. */
+  readonly withdrawnAtMs: readonly number[];
+  /** The revisions that have those withdrawals. Default: the whole stream. */
+  readonly range?: Pick<ReadRequest, 'fromRevision' | 'toRevision'>;
+}
 
 const ADDRESS_TYPES = ['registered', 'email-changed', 'phone-changed'];
 const CHECKS_AT_ONCE_MAX = 32;
@@ -26,14 +42,14 @@ export class ConsentCheck implements WriteCheck {
     'an appended consent event was not compared with other sources, so an opt-out may not count: send it again';
   readonly failureWarnings = fieldWarning('consents-unchecked', ['consents']);
   readonly #profiles: ProfileWriter;
-  readonly #marks: ConsentMarks;
+  readonly #services: IdentityServices;
   readonly #peek: PeekState;
   readonly #checks = new Semaphore(CHECKS_AT_ONCE_MAX);
 
-  constructor(profiles: ProfileWriter, marks: ConsentMarks, peek: PeekState) {
+  constructor(profiles: ProfileWriter, services: IdentityServices, peek: PeekState) {
     this.#peek = peek;
     this.#profiles = profiles;
-    this.#marks = marks;
+    this.#services = services;
   }
 
   readonly concerns = (event: ProposedEvent): boolean =>
@@ -67,15 +83,84 @@ export class ConsentCheck implements WriteCheck {
     const mayMeetAnswers = withdrawnAtMs.length > 0 || (!written.beganStream && events.some(isDatedAnswer));
     const isDue = mayMeetAnswers || this.#mayDisproveLink(written);
     const appended = { customerId, isImported, withdrawnAtMs, range };
-    const doubts = await this.#marks.checkOrMark(appended, context, (begin) =>
+    const doubts = await this.#profiles.reconciler.orMark(appended, context, (begin) =>
       this.#checks.run(async () => {
         const limited = begin();
         // A first import brings a yes for most customers. Without opt-outs by address, none of them needs a read.
         if (!isDue && !(await this.#profiles.optOuts.mayExist(limited))) return [];
-        return await this.#profiles.weighAppended(appended, limited);
+        return await this.#check(appended, limited);
       }),
     );
     return doubts ? noticeWarnings(doubts) : fieldWarning('consents-unfinished', ['consents']);
+  }
+
+  /** Checks a marked customer again, and clears the mark. */
+  async finishMark(customerId: string, context: CallContext): Promise<void> {
+    const marks = new Marks(this.#services);
+    const mark = (await marks.openAt(customerId, context)).find(isConsentMark);
+    if (mark === undefined) return;
+    if (this.#profiles.streams.keepsTimes)
+      await this.#check({ customerId, ...mark.task }, new InnerContext(context));
+    await marks.clear(customerId, [mark], context);
+  }
+
+  /** Every step is safe to repeat. Returns a doubt for each consent that an address's opt-out contradicts. */
+  async #check(appended: Appended, context: CallContext): Promise<readonly ConsentDoubt[]> {
+    const { customerId, isImported } = appended;
+    const { reconciler } = this.#profiles;
+    if (appended.withdrawnAtMs.length > 0) await this.#keepIgnoredWithdrawals(appended, context);
+    const { profiles, doubts } = await reconciler.reconcile({ customerId, isImported }, context);
+    const own = profiles.find((one) => one.customerId === customerId);
+    if (!isImported || own === undefined) return doubts;
+    const { optOuts, overridden } = await this.#undatedConsents(own, profiles, context);
+    const ended =
+      optOuts.length > 0 && (await reconciler.reconcile({ customerId, isImported, optOuts }, context));
+    return [...doubts, ...overridden, ...(ended ? ended.doubts : [])];
+  }
+
+  /** Stores the withdrawals that the fold has ignored for their dates as answers. */
+  async #keepIgnoredWithdrawals(appended: Appended, context: CallContext): Promise<void> {
+    const { customerId, isImported, withdrawnAtMs, range } = appended;
+    const { streams } = this.#profiles;
+    const wanted = streams.wanted(customerId, async (own, reading) => {
+      // Read the stored events, because a stage may have changed the request's.
+      const isStated = Object.keys(own.times).length > 0;
+      const stored = isStated ? await streams.eventsOf(customerId, [WITHDRAWN], reading, range) : [];
+      const events = stored.filter(({ occurredAtMs }) => withdrawnAtMs.includes(occurredAtMs));
+      const times = {};
+      for (const event of events.toSorted((one, other) => one.occurredAtMs - other.occurredAtMs))
+        Object.assign(
+          times,
+          ignoredWithdrawalTimes(own, String(fieldOf(event, 'purpose')), event.occurredAtMs),
+        );
+      return { streams: streams.streamsOf({ events: [], times }, {}), isImported };
+    });
+    await this.#services.updates.update(customerId, wanted, (change) => change, context);
+  }
+
+  /**
+   * An imported consent without a time is dated by its import, although it may be older than its address's opt-out. The
+   * import has compared it only with the customer's own withdrawals. Returns the withdrawals that end such consents.
+   */
+  async #undatedConsents(own: BoundProfile, person: readonly BoundProfile[], context: CallContext) {
+    const found = { optOuts: [] as Withdrawal[], overridden: [] as ConsentDoubt[] };
+    const unseen = own.optOuts.filter(({ purpose }) => !answersOf(person, purpose).some(isWithdrawal));
+    if (unseen.length === 0) return found;
+    const given = await this.#profiles.streams.eventsOf(own.customerId, [GIVEN], context);
+    const linked = person.filter((one) => one !== own);
+    for (const { purpose, atMs } of unseen) {
+      const later = given.filter((one) => fieldOf(one, 'purpose') === purpose && one.occurredAtMs > atMs);
+      if (later.length === 0 || later.some((one) => !one.isImported || one.isTimeGiven)) continue;
+      // A withdrawal at that time would also end a linked customer's consent.
+      if (latestMs(answersOf(linked, purpose).filter(isYes)) <= atMs)
+        found.optOuts.push({ purpose, atMs: later.at(-1)!.occurredAtMs });
+      else
+        found.overridden.push({
+          code: 'withdrawal-overridden',
+          path: pathOf({ kind: 'consents', name: purpose }),
+        });
+    }
+    return found;
   }
 
   /** An own address can end a provisional link, and a consent may have needed an answer beyond that link. */

@@ -4,7 +4,6 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
-import { untilDecided } from '../../core/retry-budget.js';
 import { isBillingName } from '../../core/shop/profile/billing-names.js';
 import {
   eventsOf,
@@ -13,17 +12,10 @@ import {
   RESTATED,
   timesOf,
 } from '../../core/shop/profile/change.js';
-import { restatedConsents } from '../../core/shop/profile/decide-consents.js';
 import type { StoredProfile } from '../../core/shop/profile/facts.js';
 import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
-import { overriddenFacts, overriddenTimes, restatements } from '../../core/shop/profile/restate.js';
-import {
-  hasTagEvents,
-  mayShareTags,
-  restatedTags,
-  TAG_EVENTS,
-  type TaggedProfile,
-} from '../../core/shop/profile/tags.js';
+import { overriddenFacts, overriddenTimes } from '../../core/shop/profile/restate.js';
+import { hasTagEvents, TAG_EVENTS, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { Snapshot, StreamChange, Updates, Wanted } from '../base/optimistic-updates.js';
 import { currentCustomer } from '../base/read-built-in-customer.js';
@@ -41,6 +33,8 @@ const OPTIONAL_EVENTS = ['traits-changed', 'registration-corrected'];
 
 export interface ReadProfile extends StoredProfile {
   readonly customerId: string;
+  /** Whether the stream `customer` has begun anew after a removal. */
+  readonly wasRemoved?: boolean;
 }
 
 type ProfileEvent = TaggedProfile['events'][number] & Pick<RecordedEvent, 'isImported' | 'isTimeGiven'>;
@@ -88,25 +82,27 @@ export class ProfileStreams {
     customerId: string,
     more: (profile: ReadProfile, reading: Reading) => Inputs | Promise<Inputs>,
   ): Wanted<Inputs> {
-    const { keepsTimes } = this;
-    const ofTimes = { customerId, aggregateType: statedTimes.type, ...LINEARIZABLE };
     return {
-      aggregateTypes: keepsTimes ? [CUSTOMER, statedTimes.type] : [CUSTOMER],
-      read: async (reading) => {
-        const state = await currentCustomer(this.#parts, customerId, reading);
-        const found = keepsTimes ? await this.#parts.calls.get(ofTimes, reading) : undefined;
-        const times: StoredProfile['times'] = found?.status === 'found' ? parseJsonBytes(found.state) : {};
-        return await more({ customerId, state, times }, reading);
-      },
+      aggregateTypes: this.keepsTimes ? [CUSTOMER, statedTimes.type] : [CUSTOMER],
+      read: async (reading) => await more(await this.read(customerId, reading), reading),
     };
+  }
+
+  async read(customerId: string, reading: Reading): Promise<ReadProfile> {
+    const ofTimes = { customerId, aggregateType: statedTimes.type, ...LINEARIZABLE };
+    const state = await currentCustomer(this.#parts, customerId, reading);
+    const found = this.keepsTimes ? await this.#parts.calls.get(ofTimes, reading) : undefined;
+    const times: StoredProfile['times'] = found?.status === 'found' ? parseJsonBytes(found.state) : {};
+    const head = await reading.head(customerId, CUSTOMER);
+    return { customerId, state, times, wasRemoved: head !== undefined && head.firstRevision > 0 };
   }
 
   /** Reads the profiles of several customers. It leaves out those that the model cannot fold. */
   async readAll(customerIds: readonly string[], context: CallContext): Promise<ReadProfile[]> {
-    return (await this.#snapshotsOf(customerIds, context)).map(({ input }) => input);
+    return (await this.snapshotsOf(customerIds, context)).map(({ input }) => input);
   }
 
-  async #snapshotsOf(customerIds: readonly string[], context: CallContext): Promise<Snapshot<ReadProfile>[]> {
+  async snapshotsOf(customerIds: readonly string[], context: CallContext): Promise<Snapshot<ReadProfile>[]> {
     const read = (id: string) =>
       this.#parts.updates.read(
         id,
@@ -188,54 +184,6 @@ export class ProfileStreams {
         context,
       )
       .catch(unlessModelFailure);
-  }
-
-  /**
-   * Appends values again where the combined state of linked customers would show an outdated one. Call it after each
-   * statement and each link. If two of those run concurrently, at least one call then sees both.
-   * @param purposes the consents to check, if the customers' states may not name them all
-   * @returns the profiles as they are afterwards
-   */
-  async restate(
-    customerIds: readonly string[],
-    context: CallContext,
-    isImported?: boolean,
-    purposes?: readonly string[],
-  ): Promise<ReadProfile[]> {
-    if (!this.keepsTimes) return [];
-    // A value that is appended again may override one that another writer has just stored. So repeat until a round
-    // writes nothing.
-    const written = new Set<string>();
-    return await untilDecided('the profile', context, async () => {
-      const snapshots = await this.#snapshotsOf(customerIds, context);
-      const profiles = snapshots.map(({ input }) => input);
-      const countBefore = written.size;
-      const isAllowed = ({ customerId }: ReadProfile, fact: NewFact) =>
-        canRestate(this.#parts.model, customerId, fact);
-      const changes = restatements(profiles, isAllowed);
-      const consents = restatedConsents(profiles, isAllowed, purposes);
-      const tags =
-        this.canStoreTags && mayShareTags(profiles)
-          ? restatedTags(await this.withTagEvents(profiles, context))
-          : [];
-      for (const [at, { events, times }] of changes.entries()) {
-        const { customerId } = profiles[at]!;
-        const change = {
-          events: [...events, ...(consents[at]?.events ?? []), ...(tags[at]?.events ?? [])],
-          times: { ...times, ...consents[at]?.times, ...tags[at]?.times },
-        };
-        const key = JSON.stringify([customerId, times, consents[at]?.events, tags[at]]);
-        if (change.events.length === 0 || written.has(key)) continue;
-        const streams = this.streamsOf(change, RESTATED);
-        const isSettled = await snapshots[at]!.write({ streams, isImported }).then(
-          (result) => result !== undefined,
-          (thrown) => unlessModelFailure(thrown) ?? true,
-        );
-        if (!isSettled) return undefined;
-        written.add(key);
-      }
-      return written.size === countBefore ? profiles : undefined;
-    });
   }
 }
 

@@ -6,8 +6,8 @@
  * Invariants:
  * - Both streams are written atomically, at the revisions that were read.
  * - `$profile` holds only hashes and times, so a redaction finds no value there.
- * - Linked customers cannot be written atomically. So `restate` follows each statement and each link, and appends what
- *   the person's combined state needs to show the latest values.
+ * - Linked customers cannot be written atomically. So `reconcile` follows each statement and each link, and appends
+ *   what the person's combined state needs to show the latest values.
  *
  * Sources repeat a whole profile at each login and in each export, and an event for each repeat would flood histories
  * and consumers. But a repeat's time matters: after A on day 10 and A on day 30, a late B of day 20 must lose.
@@ -15,19 +15,18 @@
  * decided on the node, unlike a file of orders.
  */
 
-import type { CallContext, ReadRequest, StreamEvents, WriteRequest } from '../../core/customer-store.js';
+import type { CallContext, StreamEvents, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
 import type { Identifier } from '../../core/shop/people.js';
-import { defeatedPurposes, ignoredWithdrawalTimes } from '../../core/shop/profile/appended-answers.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
   decideProfile,
   type ProfileDecision,
   type ProfileStatement,
 } from '../../core/shop/profile/decide.js';
-import { decideConsents, isConsentRepeat, purposesOf } from '../../core/shop/profile/decide-consents.js';
+import { decideConsents, isConsentRepeat } from '../../core/shop/profile/decide-consents.js';
 import { decideEmailDeletion } from '../../core/shop/profile/deleted-email.js';
 import {
   addressChangeOf,
@@ -37,7 +36,7 @@ import {
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
 import { GROWING_PARTS, maybeRestoredTraits, overfullParts } from '../../core/shop/profile/full-state.js';
-import { PROFILE_TYPES, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
+import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
 import {
   hasEmptyPart,
   hasMissingPart,
@@ -49,17 +48,16 @@ import { type FieldNotice, hasNewValue, withoutRedacted } from '../../core/shop/
 import { decideFittingTags } from '../../core/shop/profile/tag-limit.js';
 import { hasTagEvents, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
-import type { Clock } from '../../ports/clock.js';
 import { CustomerLocks } from '../base/admission/customer-locks.js';
 import type { LimitDrops } from '../base/limit-drops.js';
 import { type Change, NO_CHANGE, type StreamChange } from '../base/optimistic-updates.js';
 import { writesBuiltInCustomer } from '../base/read-built-in-customer.js';
-import type { AddressOptOuts } from '../identity/address-opt-outs.js';
 import { identity } from '../identity/aggregates.js';
 import { forgetsTimes } from '../identity/stated-times.js';
 import { canRestate, withStagedTraits } from './apply-intake-stages.js';
-import { InheritedOptOuts } from './inherited-opt-outs.js';
+import { InheritedOptOuts, type KeptOptOuts } from './inherited-opt-outs.js';
 import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-streams.js';
+import { type ProfiledPerson, type Reconciled, Reconciler, type ReconcilerParts } from './reconciler.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
 
 export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
@@ -72,16 +70,6 @@ export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImporte
   readonly isDryRun?: boolean | undefined;
   /** The email address that has identified the customer, in its normal form. It counts if the profile has none. */
   readonly givenAddress?: string | undefined;
-  /** The write only applies an address's opt-outs, so it needs no check for others afterwards. */
-  readonly isInherited?: boolean;
-}
-
-/** What is known of the plain writes after which a customer's consents are weighed. */
-export interface AppendedConsents extends Pick<WriteRequest, 'customerId' | 'isImported'> {
-  /** The dates of their withdrawals. */
-  readonly withdrawnAtMs: readonly number[];
-  /** The revisions that have those withdrawals. Default: the whole stream. */
-  readonly range?: Pick<ReadRequest, 'fromRevision' | 'toRevision'>;
 }
 
 interface WriterDecision extends ProfileDecision {
@@ -139,24 +127,10 @@ interface DecisionInputs {
   readonly tagged: readonly TaggedProfile[] | undefined;
 }
 
-/** The customers whose profiles make up a person's. */
-export interface ProfiledPerson {
-  readonly customerIds: readonly string[];
-  /** The customers that have a profile so far. Empty if the person has only one customer. */
-  readonly profiledIds: readonly string[];
-  /** The email addresses that have passed from the person to somebody else. */
-  readonly lostAddresses: readonly string[];
-  /** The customers beyond a disproved link whose end is not stored yet. */
-  readonly disprovedIds: readonly string[];
-}
-
-export interface WriterParts extends ProfileParts {
-  readonly clock: Clock;
+export interface WriterParts extends ProfileParts, ReconcilerParts, KeptOptOuts {
   readonly drops: LimitDrops;
-  readonly optOuts: AddressOptOuts;
   /** Whether somebody has used an address of the customer's person after it was given up. */
   hasReusedAddress(customerId: string, context: CallContext): Promise<boolean>;
-  personOf(recipient: Recipient, context: CallContext): Promise<ProfiledPerson>;
   /**
    * Stores the links that are so far only inferred when the person is read. The counts and events of segments follow
    * only stored links.
@@ -168,6 +142,7 @@ export interface WriterParts extends ProfileParts {
 export class ProfileWriter {
   readonly streams: ProfileStreams;
   readonly optOuts: InheritedOptOuts;
+  readonly reconciler: Reconciler;
   readonly #parts: WriterParts;
   /** Runs one write at a time for each customer, because concurrent ones would conflict and retry. */
   readonly #writes: CustomerLocks;
@@ -176,17 +151,19 @@ export class ProfileWriter {
     this.#parts = parts;
     this.#writes = new CustomerLocks(parts.clock);
     this.streams = new ProfileStreams(parts);
-    this.optOuts = new InheritedOptOuts(this, parts.optOuts);
+    this.optOuts = new InheritedOptOuts(this.streams, parts);
+    this.reconciler = new Reconciler(this.streams, this.optOuts, parts);
   }
 
   /** Decides what the customer's stream lacks, and writes that at the revision that was read. @throws as `write` */
   async write(request: ProfileRequest, context: CallContext): Promise<ProfileOutcome> {
-    const { customerId, isDryRun, isImported } = request;
+    const { customerId, isDryRun } = request;
     const { inputs, ...outcome } = await this.#writes.run(customerId, context, () =>
       this.#store(request, context),
     );
     // Do this for a repeated statement too, because its first attempt may have failed at this point.
-    const person = isDryRun ? (inputs?.linked ?? []) : await this.restate(request, context, isImported);
+    const reconciled = isDryRun ? undefined : await this.#reconcileAfter(request, inputs, outcome, context);
+    const person = reconciled?.linkedProfiles ?? inputs?.linked ?? [];
     if (!isDryRun && request.statement.consents.some(({ isGiven }) => !isGiven))
       await this.#parts.settleLinks(customerId, context);
     const isAddressReused =
@@ -194,11 +171,7 @@ export class ProfileWriter {
     const linked = person.filter((other) => other.customerId !== customerId);
     const doubts =
       inputs && this.streams.keepsTimes ? consentDoubts(inputs.own, linked, inputs.statement) : [];
-    if (!isDryRun && !request.isInherited) {
-      if (inputs)
-        doubts.push(...(await this.optOuts.applyMissed({ customerId, isImported }, inputs, context)));
-      await this.optOuts.applyToLinked(person, isImported, context);
-    }
+    doubts.push(...(reconciled?.doubts ?? []));
     const grown = outcome.events.map(({ type }) => GROWING_PARTS.get(type));
     const overfull = overfullParts(person).filter((part) => grown.includes(part));
     if (!isDryRun) for (const part of overfull) this.#parts.drops.record(part);
@@ -207,13 +180,30 @@ export class ProfileWriter {
       isAddressReused,
       doubts,
       overfull,
-      linkedIds: linked.map((other) => other.customerId),
+      linkedIds: reconciled?.linkedIds ?? linked.map((other) => other.customerId),
     };
+  }
+
+  async #reconcileAfter(
+    { customerId, likelyReads, isImported, statement }: ProfileRequest,
+    inputs: DecisionInputs | undefined,
+    { wasRemoved }: ProfileOutcome,
+    context: CallContext,
+  ): Promise<Reconciled> {
+    const hasConsents = statement.consents.length > 0 || !!inputs?.newAddresses.length;
+    const isOwnSettled =
+      !hasConsents ||
+      (inputs !== undefined &&
+        !wasRemoved &&
+        !inputs.own.wasRemoved &&
+        !(await this.optOuts.hasMissed(inputs, context)));
+    const request = { customerId, likelyReads, isImported, mayGive: true, isOwnSettled };
+    return await this.reconciler.reconcile({ ...request, leavesMark: hasConsents }, context);
   }
 
   /**
    * Returns the events for a statement, for the caller to write. The statement must have no version, tags or consents.
-   * The caller's write must expect that `$profile` does not exist, and `restate` must follow it.
+   * The caller's write must expect that `$profile` does not exist, and `reconcile` must follow it.
    */
   async plan(
     request: ProfileRequest,
@@ -228,89 +218,10 @@ export class ProfileWriter {
     return { decision, streams: this.streams.streamsOf(decision, request.metadata) };
   }
 
-  /** As `ProfileStreams.restate`, for the person of a customer. It returns no profiles if there is only one. */
-  async restate(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<ReadProfile[]> {
-    if (!this.streams.keepsTimes) return [];
-    const { customerIds, profiledIds, disprovedIds } = await this.#parts.personOf(recipient, context);
-    // The statement may have disproved a link, which leaves both sides without the other's answers.
-    if (disprovedIds.length > 0)
-      for (const id of [recipient.customerId, ...disprovedIds]) await this.weighRemaining(id, context);
-    // Most persons are one customer and its devices. With a single profile, there is no conflict to resolve.
-    return profiledIds.length > 1 ? await this.streams.restate(customerIds, context, isImported) : [];
-  }
-
-  /** As `restate`. A link can also put an address next to a consent that had none. */
-  async afterLink(recipient: Recipient, context: CallContext, isImported?: boolean): Promise<ReadProfile[]> {
-    const person = await this.restate(recipient, context, isImported);
-    await this.optOuts.applyToLinked(person, isImported, context);
-    return person;
-  }
-
   /** Reads the profiles of a customer's person. It returns none if there is only one. */
   async linkedProfiles(customerId: string, context: CallContext): Promise<ReadProfile[]> {
     const { profiledIds } = await this.#parts.personOf({ customerId }, context);
     return profiledIds.length > 1 ? await this.streams.readAll(profiledIds, context) : [];
-  }
-
-  /**
-   * Keeps the withdrawals of plain writes as answers, and ends the person's consents that no longer count. If it fails,
-   * the customer gets a mark, and the cluster calls it until it succeeds. So every step must be safe to repeat.
-   * @returns a doubt for each consent that an address's opt-out has ended
-   */
-  async weighAppended(appended: AppendedConsents, context: CallContext): Promise<readonly ConsentDoubt[]> {
-    const { customerId, isImported, withdrawnAtMs, range } = appended;
-    const { streams } = this;
-    const wanted = streams.wanted(customerId, async (own, reading) => {
-      // Read the stored events, because a stage may have changed the request's.
-      const mayBeIgnored = isStated(own) && withdrawnAtMs.length > 0;
-      const stored = mayBeIgnored ? await streams.eventsOf(customerId, [WITHDRAWN], reading, range) : [];
-      const events = stored.filter(({ occurredAtMs }) => withdrawnAtMs.includes(occurredAtMs));
-      const times = {};
-      for (const { data, occurredAtMs } of events.toSorted(
-        (one, other) => one.occurredAtMs - other.occurredAtMs,
-      ))
-        Object.assign(times, ignoredWithdrawalTimes(own, String(Object(data).purpose), occurredAtMs));
-      const after = { ...own, times: { ...own.times, ...times } };
-      return { after, streams: streams.streamsOf({ events: [], times }, {}), isImported };
-    });
-    const { decision } = await this.#parts.updates.update(customerId, wanted, (change) => change, context);
-    const { profiledIds, disprovedIds } = await this.#parts.personOf({ customerId }, context);
-    const linked = profiledIds.some((id) => id !== customerId)
-      ? await streams.readAll(profiledIds, context)
-      : [];
-    const person = linked.length > 0 ? linked : [decision.after];
-    await this.#endDefeatedConsents(person, context, isImported);
-    for (const id of disprovedIds) await this.weighRemaining(id, context);
-    const doubts = await this.optOuts.applyTo(decision.after, person, isImported, context);
-    if (linked.length > 0) await this.optOuts.applyToLinked(linked, isImported, context);
-    return doubts;
-  }
-
-  /** Ends the consents of a customer's person that counted only because of a former partner's answers. */
-  async weighRemaining(customerId: string, context: CallContext): Promise<void> {
-    if (!this.streams.keepsTimes) return;
-    const { profiledIds } = await this.#parts.personOf({ customerId }, context);
-    const person = await this.streams.readAll(profiledIds.length > 0 ? profiledIds : [customerId], context);
-    await this.#endDefeatedConsents(person, context);
-  }
-
-  async #endDefeatedConsents(person: readonly ReadProfile[], context: CallContext, isImported?: boolean) {
-    const purposes = person.some(isStated) ? defeatedPurposes(person) : [];
-    const ids = person.map(({ customerId }) => customerId);
-    if (purposes.length > 0) await this.streams.restate(ids, context, isImported, purposes);
-  }
-
-  /** Restates the persons of unlinked customers, because the answers of one may have decided the consents of the other. */
-  async restateApart(customers: readonly Recipient[], context: CallContext): Promise<void> {
-    if (!this.streams.keepsTimes) return;
-    const persons: (readonly string[])[] = [];
-    for (const { customerId } of customers) {
-      const { profiledIds } = await this.#parts.personOf({ customerId }, context);
-      persons.push(profiledIds.length > 0 ? profiledIds : [customerId]);
-    }
-    const purposes = purposesOf(await this.streams.readAll(persons.flat(), context));
-    if (purposes.length === 0) return;
-    for (const customerIds of persons) await this.streams.restate(customerIds, context, undefined, purposes);
   }
 
   /**
@@ -376,7 +287,7 @@ export class ProfileWriter {
 
   /**
    * Reads what the decision needs. Linked customers are read outside `reading`, because the write cannot check their
-   * revisions anyway. `restate` makes up for a concurrent change to them.
+   * revisions anyway. `reconcile` makes up for a concurrent change to them.
    */
   async #readInputs(
     request: ProfileRequest,
@@ -513,8 +424,4 @@ function withStorableAddress(
 function firstRegistration({ asOfMs }: ProfileStatement, linked: readonly StoredProfile[]): number {
   const timesMs = linked.map(({ state }) => state?.registeredAtMs ?? 0);
   return Math.min(asOfMs, ...timesMs.filter((atMs) => atMs > UNDATED_AT_MS));
-}
-
-function isStated({ times }: StoredProfile): boolean {
-  return Object.keys(times).length > 0;
 }

@@ -119,7 +119,8 @@ export class NewBuyerWrite {
   async #check(buyer: Recipient, contact: string | undefined, context: CallContext): Promise<void> {
     const { people } = this.#parts;
     if (contact !== undefined) await people.checkContact(buyer, contact, context);
-    if (this.stored?.profile !== undefined) await people.profiles.restate(buyer, context);
+    if (this.stored?.profile !== undefined)
+      await people.profiles.reconciler.reconcile({ ...buyer, mayGive: true, isOwnSettled: true }, context);
   }
 }
 

@@ -34,6 +34,8 @@ interface LinkedCustomer {
   readonly identifiers: readonly Identifier[];
   /** The customer's own state, if it has one. */
   readonly state: unknown;
+  /** The purposes in which one of its answers is a yes that counts for the person. */
+  readonly countingPurposes: readonly string[];
 }
 
 interface LinkedPerson {
@@ -59,10 +61,13 @@ export function namesConsent(predicate: Predicate): boolean {
   return leavesOf(predicate).some((leaf) => purposesOf(leaf).length > 0);
 }
 
+export function purposesNamed(predicate: Predicate): string[] {
+  return [...new Set(leavesOf(predicate).flatMap(purposesOf))];
+}
+
 /** Returns the purposes that the predicate requires, or that it names and are in force in the person's state. */
 export function purposesBehind(predicate: Predicate, state: unknown): string[] {
-  const named = new Set(leavesOf(predicate).flatMap(purposesOf));
-  return [...named].filter(
+  return purposesNamed(predicate).filter(
     (purpose) => requires(predicate, purpose) || isInForce(valueAt(state, ['consents', purpose])),
   );
 }
@@ -149,7 +154,9 @@ async function giversOf(
   const consentOf = ({ state }: LinkedCustomer) => valueAt(state, ['consents', purpose]);
   const timeMs = (customer: LinkedCustomer, field: string) =>
     Number(valueAt(consentOf(customer), [field]) ?? Number.NEGATIVE_INFINITY);
-  const givers = customers.filter((one) => isInForce(consentOf(one)));
+  const givers = customers.filter(
+    (one) => one.countingPurposes.includes(purpose) && isInForce(consentOf(one)),
+  );
   const firstGivenMs = Math.min(...givers.map((one) => timeMs(one, 'givenAtMs')));
   let withdrawnAtMs = Math.max(...customers.map((one) => timeMs(one, 'withdrawnAtMs')));
   // Search the events too, because a state forgets a withdrawal when its customer consents again.

@@ -1,4 +1,7 @@
-/** Describes the members of a segment. The index may lag, so each person is evaluated again first. */
+/**
+ * Describes the members of a segment. The index may lag, so each person is evaluated again first. A crash may have left a
+ * withdrawal unstored, so a list that names a consent also asks whether one is due.
+ */
 import type { RequestOf } from '../../api/calls.js';
 import type { SegmentMember } from '../../api/segment-calls.js';
 import { CUSTOMER } from '../../core/access/caller.js';
@@ -8,17 +11,25 @@ import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
+import { countingPurposes } from '../../core/shop/profile/due-consents.js';
+import type { StatedTimes } from '../../core/shop/profile/facts.js';
 import { eventTypesBehind } from '../../core/shop/state-dependencies.js';
 import { unlessMissing, withFacts } from '../base/reading/missing-fact.js';
+import type { Reading } from '../base/reading/reading.js';
+import type { Revised } from '../base/reserved-streams.js';
 import { isAddressId } from '../identity/identifiers.js';
+import { unconfirmedDeviceIds } from '../identity/link-evidence.js';
 import { linksOf } from '../identity/person-graph.js';
+import { statedTimes } from '../identity/stated-times.js';
 import { fetchPerson, type WantedOfPerson } from '../person-reads/fetch-person.js';
+import type { ReadProfile } from '../profiles/profile-streams.js';
+import type { Reconciler } from '../profiles/reconciler.js';
 import {
   type Contact,
   consentedContact,
   contactIn,
-  namesConsent,
   purposesBehind,
+  purposesNamed,
 } from './consented-contact.js';
 import { evaluate } from './evaluate.js';
 import { EvaluatedPerson } from './evaluated-person.js';
@@ -29,28 +40,40 @@ import { withoutDetails } from './rights.js';
 
 type Request = Pick<RequestOf<'listSegmentMembers'>, 'name' | 'viewer'>;
 
+export interface ListSources extends FactSources {
+  readonly reconciler: Reconciler;
+}
+
+/** The person's state shows a consent that its answers or its addresses' opt-outs have ended. */
+const DUE = Symbol('a withdrawal is due');
+
+type Described = SegmentMember | typeof DUE | undefined;
+
 export class MemberList {
-  readonly #sources: FactSources;
+  readonly #sources: ListSources;
   readonly #request: Request;
   readonly #predicate: Predicate;
   readonly #context: CallContext;
-  readonly #namesConsent: boolean;
+  /** The consents that the condition names. */
+  readonly #purposes: readonly string[];
   /** The aggregate with the members' contact data. Undefined if the caller may not see all of it. */
   readonly #contacts: Aggregate | undefined;
   readonly #wanted: WantedOfPerson;
 
-  constructor(sources: FactSources, request: Request, predicate: Predicate, context: CallContext) {
+  constructor(sources: ListSources, request: Request, predicate: Predicate, context: CallContext) {
     this.#sources = sources;
     this.#request = request;
     this.#predicate = predicate;
     this.#context = context;
-    this.#namesConsent = namesConsent(predicate);
+    this.#purposes = purposesNamed(predicate);
     const seesContacts = request.viewer?.seesAllOf(CUSTOMER) !== false;
     this.#contacts = sources.services.model.aggregates.find(({ type }) => seesContacts && type === CUSTOMER);
     const types = leavesOf(predicate).map(({ aggregate }) => aggregate.type);
+    const answers = this.#purposes.length > 0 ? [{ aggregateType: statedTimes.type, withState: true }] : [];
     this.#wanted = {
       eventsOf: new Set(this.#contacts ? [...types, CUSTOMER] : types),
-      more: ({ isLinked }) => (isLinked ? [{ aggregateType: segmentEvents.type, withState: true }] : []),
+      more: ({ isLinked }) =>
+        isLinked ? [...answers, { aggregateType: segmentEvents.type, withState: true }] : answers,
     };
   }
 
@@ -58,28 +81,49 @@ export class MemberList {
    * Describes the member for a customer from the index. Returns undefined if the person no longer meets the condition,
    * or is listed under an earlier one of its customers.
    */
-  async memberAt(customerId: string): Promise<SegmentMember | undefined> {
-    const atHand = await this.#memberAtHand(customerId).catch(unlessMissing);
-    if (atHand !== undefined) return atHand.member;
-    return await this.#sources.services.readings.run(this.#context, async (reading) => {
-      const person = await EvaluatedPerson.read(this.#sources, customerId, reading);
-      // Leave out a person who cannot be evaluated. The segment's `problem` reports such persons.
-      const verdict = await person.verdict(this.#predicate).catch(unlessDataFailure);
-      return verdict?.holds ? await this.#listed(customerId, person.facts) : undefined;
+  memberAt(customerId: string): Promise<SegmentMember | undefined> {
+    return this.#reconciled(customerId, async () => {
+      const atHand = await this.#memberAtHand(customerId).catch(unlessMissing);
+      if (atHand !== undefined) return atHand.member;
+      return await this.#sources.services.readings.run(this.#context, async (reading) => {
+        const person = await EvaluatedPerson.read(this.#sources, customerId, reading);
+        // Leave out a person who cannot be evaluated. The segment's `problem` reports such persons.
+        const verdict = await person.verdict(this.#predicate).catch(unlessDataFailure);
+        if (!verdict?.holds) return undefined;
+        return await this.#listed(customerId, person.facts, await this.#profilesIn(customerId, reading));
+      });
     });
   }
 
   /** Describes one person, if it is a member. Unlike a list, this fails if the person cannot be evaluated. */
   personOf(customerId: string): Promise<SegmentMember | undefined> {
-    return this.#sources.services.readings.run(this.#context, async (reading) => {
-      const person = await EvaluatedPerson.read(this.#sources, customerId, reading);
-      const verdict = await withoutDetails(this.#request, () => person.verdict(this.#predicate));
-      return verdict?.holds ? await this.#describe(person.facts) : undefined;
+    return this.#reconciled(customerId, () =>
+      this.#sources.services.readings.run(this.#context, async (reading) => {
+        const person = await EvaluatedPerson.read(this.#sources, customerId, reading);
+        const verdict = await withoutDetails(this.#request, () => person.verdict(this.#predicate));
+        if (!verdict?.holds) return undefined;
+        return await this.#describe(person.facts, await this.#profilesIn(customerId, reading));
+      }),
+    );
+  }
+
+  /** Stores a withdrawal that is due, and describes the person again. If that write fails, the person is left out. */
+  async #reconciled(customerId: string, describe: () => Promise<Described>) {
+    const member = await describe();
+    if (member !== DUE) return member;
+    await this.#sources.reconciler.reconcile({ customerId }, this.#context).catch(() => {
+      // A list must work on a node that cannot write. If it cannot read either, `describe` says so.
     });
+    const again = await describe();
+    return again === DUE ? undefined : again;
+  }
+
+  async #profilesIn(customerId: string, reading: Reading): Promise<readonly ReadProfile[]> {
+    return this.#purposes.length === 0 ? [] : await this.#sources.reconciler.profilesIn(customerId, reading);
   }
 
   /** Undefined if the person needs a reading. @throws MissingFact */
-  async #memberAtHand(customerId: string): Promise<{ member: SegmentMember | undefined } | undefined> {
+  async #memberAtHand(customerId: string): Promise<{ member: Described } | undefined> {
     const { services } = this.#sources;
     const fetched = await fetchPerson(services, customerId, this.#wanted, this.#context);
     if (fetched === undefined) return undefined;
@@ -88,19 +132,29 @@ export class MemberList {
     );
     if (facts.firstStream() === undefined || !evaluate(this.#predicate, facts).holds)
       return { member: undefined };
+    if (this.#purposes.length === 0) return { member: await this.#listed(customerId, facts, []) };
     // A withdrawal of consent behind a presumed link counts at once.
-    if (this.#namesConsent && !(await fetched.isAsStored(this.#context))) return undefined;
-    return { member: await this.#listed(customerId, facts) };
+    if (!(await fetched.isAsStored(this.#context))) return undefined;
+    const profiles = profilesOf(facts, services.model.aggregate(CUSTOMER), fetched.reserved(statedTimes));
+    return { member: await this.#listed(customerId, facts, profiles) };
   }
 
-  async #listed(customerId: string, facts: PersonFacts): Promise<SegmentMember | undefined> {
+  async #listed(
+    customerId: string,
+    facts: PersonFacts,
+    profiles: readonly ReadProfile[],
+  ): Promise<Described> {
     const place = facts.customers.findIndex((customer) => customer.customerId === customerId);
     const earlier = place > 0 ? (await withFacts(() => facts.memberships())).slice(0, place) : [];
     if (earlier.some((found) => found?.state.own.includes(this.#request.name))) return undefined;
-    return await this.#describe(facts);
+    return await this.#describe(facts, profiles);
   }
 
-  async #describe(facts: PersonFacts) {
+  /** @param profiles the person's, if the condition names a consent */
+  async #describe(facts: PersonFacts, profiles: readonly ReadProfile[]): Promise<Described> {
+    const { reconciler } = this.#sources;
+    if (profiles.length > 0 && (await reconciler.hasDueWithdrawal(profiles, this.#purposes, this.#context)))
+      return DUE;
     const customerIds = facts.customers.map((customer) => customer.customerId);
     const aggregate = this.#contacts;
     // The address of a linked person also depends on the consents.
@@ -110,7 +164,7 @@ export class MemberList {
       aggregate && (await withFacts(() => facts.states(aggregate, eventTypes)).catch(unlessDataFailure));
     const builtIn =
       aggregate && hasBuiltInFields(aggregate) ? (states?.[0] as CustomerState | undefined) : undefined;
-    const contact = builtIn ? await this.#contactOf(builtIn, facts) : contactIn(states?.[0]);
+    const contact = builtIn ? await this.#contactOf(builtIn, facts, profiles) : contactIn(states?.[0]);
     return {
       personId: customerIds[0]!,
       customerIds,
@@ -121,7 +175,11 @@ export class MemberList {
     } satisfies SegmentMember;
   }
 
-  async #contactOf(state: CustomerState, facts: PersonFacts): Promise<Contact> {
+  async #contactOf(
+    state: CustomerState,
+    facts: PersonFacts,
+    profiles: readonly ReadProfile[],
+  ): Promise<Contact> {
     // An imported payer may have its address only as its id.
     const ids = facts.customers.map(({ customerId }) => customerId);
     const contact = {
@@ -130,10 +188,26 @@ export class MemberList {
     };
     const purposes = facts.customers.length > 1 ? purposesBehind(this.#predicate, state) : [];
     if (purposes.length === 0) return contact;
-    const states = (await withFacts(() => facts.ownStates(this.#contacts!)).catch(unlessDataFailure)) ?? [];
-    const customers = states.map((own, at) => ({ ...facts.customers[at]!, state: own }));
+    const counting = countingPurposes(profiles, purposes);
+    const customers = facts.customers.map((customer) => {
+      const at = profiles.findIndex(({ customerId }) => customerId === customer.customerId);
+      return { ...customer, state: profiles[at]?.state, countingPurposes: counting[at] ?? [] };
+    });
     return await consentedContact(contact, { customers, links: linksOf(facts.customers) }, purposes, facts);
   }
+}
+
+/** Returns the profiles that `reconcile` weighs. */
+function profilesOf(
+  facts: PersonFacts,
+  aggregate: Aggregate,
+  times: readonly (Revised<StatedTimes> | undefined)[],
+): ReadProfile[] {
+  const states = facts.ownStates(aggregate) as (CustomerState | undefined)[];
+  const unconfirmedIds = unconfirmedDeviceIds(facts.customers);
+  return facts.customers
+    .map(({ customerId }, at) => ({ customerId, state: states[at], times: times[at]?.state ?? {} }))
+    .filter(({ customerId }) => !unconfirmedIds.includes(customerId));
 }
 
 function unlessDataFailure(thrown: unknown): undefined {

@@ -24,7 +24,7 @@ import { type Definition, isInEffect } from './definitions.js';
 import { DefinitionsLease } from './definitions-lease.js';
 import { EvaluatedPerson } from './evaluated-person.js';
 import { SEGMENT_LIMITS } from './limits.js';
-import { MemberList } from './member-list.js';
+import { type ListSources, MemberList } from './member-list.js';
 import { personSegments } from './person-segments.js';
 import { nearest, type Predicate, parsePredicate } from './predicate.js';
 import { inTimeSlices, preview, sampledStatePages, sampledStates } from './preview-sample.js';
@@ -32,7 +32,7 @@ import type { ReconcileParts } from './reconcile-memberships.js';
 import { isAnsweredTo, refusalOf, withoutDetails } from './rights.js';
 import { unseenEventWarnings } from './unseen-event-warnings.js';
 
-export interface SegmentsParts extends ReconcileParts {
+export interface SegmentsParts extends ReconcileParts, Pick<ListSources, 'reconciler'> {
   readonly catalog: Pick<Catalog, 'record'>;
   readonly confirmEveryRead?: boolean | undefined;
   /**

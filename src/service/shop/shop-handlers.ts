@@ -7,12 +7,12 @@ import { InnerContext } from '../../features/base/reserved-streams.js';
 import type { Directory } from '../../features/directory/directory.js';
 import { personOverview } from '../../features/directory/person-overview.js';
 import type { NodePeople } from '../../features/people/node-people.js';
-import { withRemovalCleanup } from '../../features/people/removal-cleanup.js';
+import { RemovalCleanup } from '../../features/people/removal-cleanup.js';
 import type { ConsentCheck } from '../../features/profiles/appended-consents.js';
 import { withChecks } from '../../features/profiles/checked-writes.js';
 import { redactWithCopies } from '../../features/profiles/redact-copies.js';
 import { type PeekState, roomCheck } from '../../features/profiles/room-check.js';
-import { MarkedRemovals } from '../../features/reports/marked-removals.js';
+import { MarkedRemovals, storesProfile } from '../../features/reports/marked-removals.js';
 import { listOrders } from '../../features/reports/person-orders.js';
 import { settleBeforeRemoval } from '../../features/reports/settle-before-removal.js';
 import { sharedAddressCheck } from '../../features/reports/withdraw-at-address.js';
@@ -61,11 +61,15 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
   const removals = new MarkedRemovals({
     local: store,
     peek: services.peek,
-    remove: withRemovalCleanup(store, people, logger),
+    remove: store.remove,
+    cleanup: new RemovalCleanup(store, people, logger),
     settler,
     services: people.services,
   });
-  const writes = { append: removals.inOrder(store.append), write: removals.inOrder(store.write) };
+  const writes = {
+    append: removals.inOrder(store.append),
+    write: removals.inOrder(store.write, storesProfile),
+  };
   return {
     ...methodsOf(people, PEOPLE_CALLS),
     ...methodsOf(segments, SEGMENT_CALLS),
@@ -83,7 +87,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
       const undoneRemoval =
         sinceMs === undefined ? undefined : await undoRemoval(deliveryParts, customerId, sinceMs, inner);
       // The customer's address may have opted out while the customer was gone.
-      if (settlesSales) await people.profiles.optOuts.apply({ customerId }, inner);
+      if (settlesSales) await people.profiles.reconciler.reconcile({ customerId }, inner);
       return {
         ...restored,
         ...(undoneRemoval && { undoneRemoval }),

@@ -88,8 +88,8 @@ export class Shop implements NodeFeatures {
     const { settler } = this.sales;
     const peek: PeekState = (customerId, type) =>
       local.ofCustomer(customerId)?.reads.peek(customerId, customerHash('', customerId), type);
-    const consentCheck = new ConsentCheck(people.profiles, people.consentMarks, peek);
-    this.#unfinishedSales = new UnfinishedSalesJob(settler, people.consentMarks, parts.queries);
+    const consentCheck = new ConsentCheck(people.profiles, people.services, peek);
+    this.#unfinishedSales = new UnfinishedSalesJob(settler, consentCheck, parts.queries);
     local.addJob(this.#unfinishedSales);
     if (typeof settings.expireVisitorsMs === 'number')
       local.addJob(new VisitorExpiryJob(settings.expireVisitorsMs, { streams, local, digest, logger }));

@@ -7,7 +7,7 @@ import { decodeKey } from '../../core/model/ordered-key.js';
 import { isUnreachable } from '../../features/base/find-customers-by-index.js';
 import { type MarksKey, marksIndex, type Subject, saleMarks } from '../../features/identity/sale-marks.js';
 import { numbersIndex } from '../../features/identity/vendor-number-lookup.js';
-import type { ConsentMarks } from '../../features/profiles/consent-marks.js';
+import type { ConsentCheck } from '../../features/profiles/appended-consents.js';
 import type { SaleSettler } from '../../features/reports/sale-settler.js';
 import type { BlockedSale } from '../../features/reports/settlement.js';
 import type { Job } from '../../partition/jobs.js';
@@ -61,11 +61,11 @@ export class UnfinishedSalesJob implements Job {
   readonly name = 'sales';
   readonly on = 'leader';
   readonly #settler: SaleSettler;
-  readonly #consents: ConsentMarks;
+  readonly #consents: ConsentCheck;
   readonly #queries: Pick<KeyQueries, 'keysOf'>;
   readonly #backlogs = new Set<Backlog>();
 
-  constructor(settler: SaleSettler, consents: ConsentMarks, queries: Pick<KeyQueries, 'keysOf'>) {
+  constructor(settler: SaleSettler, consents: ConsentCheck, queries: Pick<KeyQueries, 'keysOf'>) {
     this.#settler = settler;
     this.#consents = consents;
     this.#queries = queries;

@@ -6,11 +6,8 @@ import { type CustomerState, noCustomer } from '../../../src/core/shop/customer-
 import type { ProfileChange, ProfileEvent } from '../../../src/core/shop/profile/change.js';
 import { consentDoubts } from '../../../src/core/shop/profile/consent-doubts.js';
 import type { ProfileStatement } from '../../../src/core/shop/profile/decide.js';
-import {
-  decideConsents,
-  isConsentRepeat,
-  restatedConsents,
-} from '../../../src/core/shop/profile/decide-consents.js';
+import { decideConsents, isConsentRepeat } from '../../../src/core/shop/profile/decide-consents.js';
+import { dueConsents } from '../../../src/core/shop/profile/due-consents.js';
 import type { StatedTimes } from '../../../src/core/shop/profile/facts.js';
 import { statedTimes } from '../../../src/features/identity/stated-times.js';
 import { mergedOrder } from '../../../src/features/person-reads/merge-events.js';
@@ -56,7 +53,10 @@ function fold(events: readonly ProfileEvent[]): CustomerState {
   return folded.reduce((state, event) => customer.fold(state, event) as CustomerState, noCustomer);
 }
 
+const GIVING = { purposes: ['news'], mayGive: true };
+
 class Profile {
+  readonly optOuts = [];
   readonly events: ProfileEvent[] = [];
   times: StatedTimes = {};
   state = noCustomer;
@@ -80,7 +80,7 @@ function isMailed(person: readonly Profile[]): boolean {
 }
 
 function restate(person: readonly Profile[]): void {
-  const changes = () => restatedConsents(person, () => true, ['news']);
+  const changes = () => dueConsents(person, GIVING);
   for (const [at, change] of changes().entries()) person[at]!.write(change);
   expect(changes().flatMap(({ events }) => events)).toEqual([]);
 }
@@ -151,7 +151,7 @@ it('appends nothing for linked customers whose decisions all have their own, dis
     }
     // A repeated decision leaves no event, so the order of the events may differ from that of the decisions.
     fc.pre(person.flatMap(({ events }) => events).length === decisions.length);
-    expect(restatedConsents(person, () => true, ['news']).flatMap(({ events }) => events)).toEqual([]);
+    expect(dueConsents(person, GIVING).flatMap(({ events }) => events)).toEqual([]);
   });
   fc.assert(property, { numRuns: 200 });
 });
@@ -240,7 +240,7 @@ it('moves an older withdrawal if the one that ends a consent cannot be restated'
   ];
   const person = sayings.map(() => new Profile());
   for (const [at, own] of person.entries()) own.write(decideConsents(own, [], statementOf(sayings[at]!)));
-  const changes = restatedConsents(person, (profile) => profile !== person[0], ['news']);
+  const changes = dueConsents(person, { ...GIVING, canRestate: (profile) => profile !== person[0] });
   for (const [at, change] of changes.entries()) person[at]!.write(change);
   expect(isMailed(person)).toBe(false);
 });

@@ -134,12 +134,35 @@ it('keeps a yes that was really given after the opt-out', async () => {
   expect(await agreedPurposes(up)).toEqual([EMAIL, SMS]);
 });
 
-it('removes a customer during the outage, and its mark with it', async () => {
-  const { up } = await linkedPair();
+it('removes a customer with an opt-out only when its partner can take that', async () => {
+  const { up, down } = await linkedPair();
   await shop.takeDown(shop.ordinaryPartition);
   await append(up, [no(2)]);
-  await shop.node.store.remove({ customerId: up }, shop.context);
+  await expect(shop.node.store.remove({ customerId: up }, shop.context)).rejects.toMatchObject({
+    code: 'UNAVAILABLE',
+    message: expect.stringMatching(/not removed.*opt-outs.*--aggregate customer/),
+  });
+  expect(await eventsOf(shop.node.store, up)).toHaveLength(2);
   await shop.rest();
+  await shop.node.store.remove({ customerId: up }, shop.context);
+  expect(await eventsOf(shop.node.store, up)).toEqual([]);
+  expect(await agreedPurposes(down)).toEqual([SMS]);
+});
+
+it('erases the stream `customer` during the outage, except for its opt-out', async () => {
+  const { up, down } = await linkedPair();
+  await append(up, [no(9)]);
+  await shop.takeDown(shop.ordinaryPartition);
+  await shop.node.store.remove({ customerId: up, aggregateType: 'customer' }, shop.context);
+  await shop.rest();
+  expect((await eventsOf(shop.node.store, up)).map(({ type }) => type)).toEqual(['consent-withdrawn']);
+  expect(await agreedPurposes(down)).toEqual([SMS]);
+});
+
+it('removes a customer without answers during the outage of its only partner', async () => {
+  const { up } = await linkedPair();
+  await shop.takeDown(shop.ordinaryPartition);
+  await shop.node.store.remove({ customerId: up }, shop.context);
   expect(await eventsOf(shop.node.store, up)).toEqual([]);
 });
 
@@ -166,28 +189,19 @@ async function rescuedSubscriber() {
   return ids;
 }
 
-it.for([
-  ['a customer', undefined],
-  ['the stream `customer`', 'customer'],
-] as const)(
-  'ends a yes that needed the answers of %s, which is removed during the outage',
-  async ([, aggregateType]) => {
-    const { subscriber, unasked } = await rescuedSubscriber();
-    await shop.takeDown(shop.ordinaryPartition);
-    await shop.node.store.remove(
-      { customerId: unasked, ...(aggregateType && { aggregateType }) },
-      shop.context,
-    );
-    await shop.pass(15_000);
-    await shop.rest();
-    expect(await agreedPurposes(subscriber)).toEqual([SMS]);
-  },
-);
+it('ends a yes that needed the answers of a stream `customer`, which is removed during the outage', async () => {
+  const { subscriber, unasked } = await rescuedSubscriber();
+  await shop.takeDown(shop.ordinaryPartition);
+  await shop.node.store.remove({ customerId: unasked, aggregateType: 'customer' }, shop.context);
+  await shop.pass(15_000);
+  await shop.rest();
+  expect(await agreedPurposes(subscriber)).toEqual([SMS]);
+});
 
 it('answers a removal in time, although the mark for a linked customer is slow', async () => {
   const { subscriber, unasked } = await rescuedSubscriber();
   await shop.takeDown(shop.ordinaryPartition);
-  shop.beforeJobWrite = () => shop.pass(3000);
+  shop.beforeJobWrite = () => shop.pass(2200);
   const { clock } = shop.cluster;
   const context = { ...shop.context, deadlineMs: clock.monotonicMs() + 2000 };
   await shop.node.store.remove({ customerId: unasked, aggregateType: 'customer' }, context);

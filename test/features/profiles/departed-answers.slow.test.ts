@@ -98,16 +98,16 @@ it('ends a yes when a customer without answers between the two is removed', asyn
   expect(await isMailed('user')).toBe(false);
 });
 
-it('finishes a failed check after a removal, although the former partner has no profile', async () => {
+it('needs no check after a removal, although the former partner has no profile', async () => {
   const { node, ids, identify, link, subscribe, isMailed } = await open();
   await identify({}, { customerId: 'user' });
   await link(ids.payer, 'user');
   await subscribe(ids.guest, { unasked: 'user' });
   const failure = new RingfoldError('UNAVAILABLE', 'the leader has changed');
-  const check = vi.spyOn(node.features.people.profiles, 'weighRemaining').mockRejectedValueOnce(failure);
+  const check = vi
+    .spyOn(node.features.people.profiles.reconciler, 'reconcile')
+    .mockRejectedValueOnce(failure);
   await node.store.remove({ customerId: 'user' }, anyCall);
   expect(check).toHaveBeenCalledOnce();
-  // This node runs no jobs.
-  await node.features.people.consentMarks.finishMark(ids.payer, anyCall);
   expect(await isMailed(ids.guest)).toBe(false);
 });

@@ -22,10 +22,11 @@ const isCustomer = ({ aggregateType }: { aggregateType: string }) => aggregateTy
 async function withSegment(condition: Condition) {
   const opened = await openFeatureNode();
   opened.withholdContents();
-  const { services, histories } = opened.people;
+  const { services, histories, profiles } = opened.people;
   const shared = {
     services,
     histories,
+    reconciler: profiles.reconciler,
     homeOf: () => ({ admit: () => () => undefined, check() {} }),
     definitions: new DefinitionStore(services, opened.node.engine.catalog),
     catalog: opened.node.engine.catalog,

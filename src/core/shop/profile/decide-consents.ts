@@ -3,11 +3,7 @@
  * segments, SQL and consumers need only one rule. A late withdrawal therefore gets the time of the consent that it
  * ends.
  *
- * Invariants:
- * - A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
- * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
- * - A withdrawal's new time outlasts the link. So it is moved past a yes only if it ends that yes, or if the yes is the
- *   person's last event.
+ * A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
  */
 import { CUSTOMER_STATE_LIMITS } from '../customer-state.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -25,7 +21,6 @@ import {
 } from './consent-answers.js';
 import type { ProfileDecision, ProfileStatement, StatedConsent } from './decide.js';
 import { pathOf, type StatedTimes, type StoredFact, type StoredProfile } from './facts.js';
-import { timeAfter } from './restate.js';
 
 /** One consent of a statement, with what was known before it. */
 export interface ConsentCase {
@@ -83,7 +78,7 @@ function kindOf({ isGiven, atMs, basis }: StatedConsent): AnswerKind {
   return atMs === undefined ? 'listed-yes' : 'yes';
 }
 
-/** Returns the change for the customer that a statement is about. `restatedConsents` then orders the person's events. */
+/** Returns the change for the customer that a statement is about. `dueConsents` then orders the person's events. */
 export function decideConsents(
   stored: StoredProfile,
   linked: readonly StoredProfile[],
@@ -128,74 +123,8 @@ export function purposesOf(profiles: readonly StoredProfile[]): string[] {
   return [...new Set(profiles.flatMap(({ state }) => Object.keys(state?.consents ?? {})))];
 }
 
-/**
- * Returns the change that each of a person's profiles needs, so that the person's state has the right consents.
- * @param purposes the purposes to check. `$profile` has only their hashes.
- */
-export function restatedConsents<Profile extends StoredProfile>(
-  profiles: readonly Profile[],
-  canRestate: (profile: Profile, fact: NewFact) => boolean,
-  purposes: readonly string[] = purposesOf(profiles),
-): ProfileChange[] {
-  const changes = profiles.map(() => ({ facts: [] as NewFact[], times: {} }));
-  for (const purpose of purposes) {
-    const records = profiles.map((profile) => consentRecordOf(profile, purpose));
-    const all = records.flatMap(({ answers }) => answers);
-    const unasked = all.filter(({ kind }) => kind === 'unasked');
-    const ranked = records.map((record, at) => ({ at, ...placeOf(record, all) }));
-    const lastAtMs = Math.max(...records.flatMap(({ fact }) => fact.eventAtMs ?? []));
-    const overridden: ConsentRecord[] = [];
-    for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
-      const { fact: known, answers } = records[at]!;
-      if (fact.eventAtMs === null) continue;
-      // An `unasked` can end a yes or rescue a listed one, and its customer may leave. So check both with and
-      // without the `unasked` answers.
-      const rivals = overridden.filter(
-        (other) =>
-          fact.value ||
-          other.fact.eventAtMs! >= lastAtMs ||
-          isDefeatedBy(other, answers) ||
-          isDefeatedBy(other, [...answers, ...unasked]),
-      );
-      const afterMs = timeAfter(
-        rivals.map((rival) => rival.fact),
-        fact,
-      );
-      const due = { ...fact, eventAtMs: afterMs ?? fact.eventAtMs };
-      const isNew = due.value !== known.value || due.eventAtMs !== known.eventAtMs;
-      overridden.push({ fact: due, answers });
-      if (!isNew || !canRestate(profiles[at]!, due)) continue;
-      changes[at]!.facts.push(due);
-      Object.assign(changes[at]!.times, consentTimes(profiles[at]!, { fact: due, answers }));
-    }
-  }
-  return changes.map(({ facts, times }) => ({ events: eventsOf(facts), times }));
-}
-
-/** Whether the answers of other customers are enough to end every yes of a record. */
-function isDefeatedBy({ answers }: ConsentRecord, others: readonly Answer[]): boolean {
-  return inForce(answers, [...answers, ...others]).length === 0;
-}
-
-/** Ranks a customer's consent for the person's fold: first a yes that does not count, then a no, then a yes that counts. */
-function placeOf(record: ConsentRecord, all: readonly Answer[]): { fact: StoredFact; rank: number } {
-  const fact = dueFact(record, all) ?? record.fact;
-  if (!fact.value) {
-    const withdrawals = record.answers.filter(isWithdrawal);
-    return {
-      fact: { ...fact, statedAtMs: latestMs(withdrawals), isStated: withdrawals.length > 0 },
-      rank: 1,
-    };
-  }
-  const counting = inForce(record.answers, all);
-  // An appended yes may come from an undated list, and must not be moved past a withdrawal.
-  const isStated =
-    !all.some(isWithdrawal) || counting.some(({ source, kind }) => source !== '' || kind !== 'yes');
-  return { fact: { ...fact, statedAtMs: latestMs(counting), isStated }, rank: counting.length > 0 ? 2 : 0 };
-}
-
 /** Returns the fact to append if a customer's own state disagrees with the answers. @param all the person's answers */
-function dueFact(
+export function dueFact(
   { fact, answers }: ConsentRecord,
   all: readonly Answer[],
 ): (StoredFact & NewFact) | undefined {

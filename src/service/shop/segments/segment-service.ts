@@ -9,6 +9,7 @@ import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../core/hash.js';
 import type { PartProgress, SegmentProgress } from '../../../core/shop/segments.js';
+import type { NodePeople } from '../../../features/people/node-people.js';
 import {
   DEFINITIONS_ID,
   failureKey,
@@ -63,7 +64,7 @@ export class SegmentService {
   constructor(
     engine: Parts,
     partitions: LocalPartitions,
-    { services, histories }: Omit<FactSources, 'definitions'>,
+    { services, histories, profiles }: Pick<NodePeople, 'services' | 'histories' | 'profiles'>,
     { confirmEveryRead }: { confirmEveryRead?: boolean },
   ) {
     const { catalog, peers } = engine;
@@ -80,6 +81,7 @@ export class SegmentService {
     this.calls = new NodeSegments({
       ...shared,
       confirmEveryRead,
+      reconciler: profiles.reconciler,
       progress: (names, context) => this.progress(names, context),
     });
     peers.handle(METHODS.progress, async (bytes, principal, peer) =>
