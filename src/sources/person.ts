@@ -1,4 +1,4 @@
-import { normalEmail, normalPhone } from '../core/model/normal-forms.js';
+import { normalEmail, normalPhone, spelledEmail } from '../core/model/normal-forms.js';
 import { buyerNames } from '../core/shop/buyer-emails.js';
 import { isPlaceholderId } from '../core/shop/placeholder-ids.js';
 import { numberKindOf } from '../core/shop/vendor-customer-numbers.js';
@@ -31,6 +31,8 @@ export interface Person {
   readonly ownEmail?: string;
   /** Set if `email` is only written on a sale with a local number. It is a contact if the buyer is known by another. */
   readonly mayBeContact?: boolean;
+  /** The email address as the file spells it, if that differs from `email` in more than case. */
+  readonly writtenEmail?: string;
   /** The phone number as the file spells it. */
   readonly writtenPhone: string;
   readonly name: string;
@@ -110,8 +112,11 @@ export function readPerson(
   const writtenPhone = cell('phone');
   const phone = normalPhone(writtenPhone);
   const number = vendor === undefined || cell('customerNumber') === '' ? '' : record.code('customerNumber');
+  const writtenEmail = EMAIL.exec(cell('email') || customerId)?.[0] ?? '';
+  const email = normalEmail(writtenEmail);
   const person: Person = {
-    email: normalEmail(EMAIL.exec(cell('email') || customerId)?.[0] ?? ''),
+    email,
+    ...(email !== writtenEmail && email !== spelledEmail(writtenEmail) && { writtenEmail }),
     // Ignore a number with an extension. The index drops extensions, so colleagues would look like one person.
     phone: phone.length >= PHONE_DIGITS_MIN && !/[\p{L}#]/u.test(writtenPhone) ? phone : '',
     writtenPhone,

@@ -104,6 +104,19 @@ describe('what is stored under an earlier spelling', () => {
     expect(await subscribed()).not.toContain('dotted');
   });
 
+  it('keeps a removed person out of an import that has the same malformed spelling', async () => {
+    const { shop, client } = await earlierShop();
+    const rows = [
+      'First Name,Last Name,Email,Accepts Email Marketing',
+      'Gus,Gone,gone@example.com.,yes',
+      'Nia,New,new@example.com.,yes',
+    ];
+    const result = await shop.import(`${rows.join('\n')}\n`, '--mapping', 'shopify-customers', '--identify');
+    expect(result.output).toContain('1 record of removed persons dropped');
+    expect(await client.find('email', 'new@example.com').toArray()).toHaveLength(1);
+    expect(await client.find('email', 'gone@example.com').toArray()).toEqual([]);
+  });
+
   it('is erased with its person', async () => {
     const { client, run } = await earlierShop();
     for (const id of ['claimed', 'dotted']) await client.persons.remove((await client.person(id))!);

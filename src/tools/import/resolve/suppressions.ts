@@ -93,6 +93,10 @@ export class Suppressions {
     const former =
       person.isNumberLocal && person.email === '' && accountOf({ ...person, isNumberLocal: false });
     if (former && precedesRemoval(appends, await this.#removalOf(former))) return true;
+    // Earlier releases suppressed an address only as it was spelled.
+    const written = person.contact === undefined && person.writtenEmail;
+    if (written && (await this.#removalOf({ email: person.email })) === 0)
+      return precedesRemoval(appends, await this.#removalOf({ email: written }));
     if (person.contact === undefined) return false;
     // The sale may be stored under its contact address, where the later checks would miss that its buyer was removed.
     const account = { email: person.ownEmail, ...accountOf(person), ...payerOf(person) };
