@@ -25,7 +25,7 @@ const EVENTS_PER_APPEND = 1000;
 const NEW_ORDERS = 100;
 const MIB = 1024 * 1024;
 
-const REVENUE = `select country, date_trunc('month', placed_at) as month, sum(net_minor) as minor
+const REVENUE = `select country, date_trunc('month', placed_at) as month, sum(total_minor - cancelled_minor) as minor
   from orders join customers using (customer_id) group by all`;
 
 export const sqlScenario: Scenario = {

@@ -74,7 +74,7 @@ async function deriveOrders(work: Workspace): Promise<void> {
     delete from orders where customer_id in (from touched);
     insert into orders
     select ${ORDER_COLUMNS}, itemCount, currency,
-      ${inBothUnits('totalMinor', 'cancelledMinor', 'totalMinor - cancelledMinor')},
+      ${inBothUnits('totalMinor', 'cancelledMinor')},
       ${inBothUnits('paidMinor', 'refundedMinor', 'netSalesMinor')}
     from ledger_orders ${WITH_LINK}`);
 }

@@ -74,7 +74,7 @@ describe.runIf(hasOnlineRetail)('Online Retail', () => {
   it('SQL finds the revenue of each month, with credit notes', async () => {
     const found = await rows(`
       set TimeZone = 'Europe/London';
-      select strftime(coalesce(placed_at, cancelled_at), '%Y-%m'), sum(net) * 100 from orders group by all order by all`);
+      select strftime(coalesce(placed_at, cancelled_at), '%Y-%m'), sum(total - cancelled) * 100 from orders group by all order by all`);
     expect(found).toEqual([...penceBy(retail.invoices, ({ localTime }) => localTime.slice(0, 7))].sort());
     expect(await rows('select count(placed_at), sum(total), sum(cancelled) from orders')).toEqual([
       [18_536, 8_911_407.9, 611_342.09],

@@ -13,7 +13,8 @@ it('loads more customers than fit in a row group of DuckDB', { timeout: 300_000 
     await client.appendMany(
       Array.from({ length: BATCH }, (_, at) => ({ customerId: `c${first + at}`, events })),
     );
-  const query = 'select count(*), sum(net_minor) from orders join customers using (customer_id)';
+  const query =
+    'select count(*), sum(total_minor - cancelled_minor) from orders join customers using (customer_id)';
   expect(await rows(query)).toEqual([[CUSTOMERS, 5 * CUSTOMERS]]);
 });
 

@@ -193,9 +193,9 @@ it('has the members of segments, and erases a removed one even if the query does
   await client.segments.define('mail', { consent: 'mail' });
   const members = 'select segment, person_id from segment_members order by all';
   expect(await rows(members)).toEqual(['Qzremoved', 'ana', 'bo'].map((id) => ['mail', id]));
-  expect(await rows('select sum(net) from segment_members join orders using (person_id)', ...mirror)).toEqual(
-    [[1]],
-  );
+  expect(
+    await rows('select sum(total - cancelled) from segment_members join orders using (person_id)', ...mirror),
+  ).toEqual([[1]]);
   await client.remove('Qzremoved');
   await rows('select 1', ...mirror);
   expect(await filesWith(directory, 'Qzremoved')).toEqual([]);

@@ -18,7 +18,7 @@ const item = (sku: string, quantity: number, amountMinor: number) => ({
 
 describe('the tables', () => {
   it('count corrections, cancellations and refunds as the state does', async () => {
-    const { client, rows } = await startSqlNode();
+    const { client, rows, command } = await startSqlNode();
     const occurredAt = '2026-01-31T23:30:00.000Z';
     await client.append('ana', [
       orderEvent('order-placed', 'a', 3000, { occurredAt, items: [item('OLD', 1, 3000)] }),
@@ -35,12 +35,14 @@ describe('the tables', () => {
       orderEvent('payment-refunded', 'a', 700),
       orderEvent('refund-corrected', 'a', -100),
     ]);
-    const orders = 'select order_id, placed_at, cancelled_at, item_count, total, cancelled, net, net_minor';
+    const orders = 'select order_id, placed_at, cancelled_at, item_count, total, cancelled, cancelled_minor';
     expect(await rows(`${orders} from orders order by 1`)).toEqual([
-      ['a', occurredAt, null, 2, 25, 0, 25, 2500],
-      ['b', occurredAt, occurredAt, 1, 1000, 1000, 0, 0],
-      ['unknown', null, occurredAt, 0, 0, 1.234, -1.234, -1234],
+      ['a', occurredAt, null, 2, 25, 0, 0],
+      ['b', occurredAt, occurredAt, 1, 1000, 1000, 1000],
+      ['unknown', null, occurredAt, 0, 0, 1.234, 1234],
     ]);
+    for (const column of ['net', 'net_minor'])
+      expect((await command([`select sum(${column}) from orders`])).exitCode).toBe(2);
     expect(await rows('select line, sku, quantity, price, amount from order_items order by 1')).toEqual([
       [1, 'TEA', 0.25, 7.9, 1.975],
       [2, 'NUT', 3, 0.004, 0.012],
@@ -70,7 +72,8 @@ describe('the tables', () => {
       orderEvent('payment-received', '1001', 5000),
       orderEvent('order-placed', '1002', 700),
     ]);
-    const sums = 'select count(*), sum(total), sum(net), (select sum(amount) from payments) from orders';
+    const sums =
+      'select count(*), sum(total), sum(total - cancelled), (select sum(amount) from payments) from orders';
     const customers = 'select customer_id, person_id, consents from customers order by 1';
     expect(await rows(sums)).toEqual([[3, 107, 57, 100]]);
     expect(await rows(customers)).toEqual([
@@ -163,9 +166,9 @@ describe('with accounts', () => {
   it('loads tables whose names are computed or joined', async () => {
     expect(await sql.rows("select count(*) from query_table('ord' || 'ers')")).toEqual([[1]]);
     expect(await sql.rows('select count(*) from "ORDERS" join Customers using (customer_id)')).toEqual([[1]]);
-    expect(await sql.rows('pivot orders on currency using sum(net) group by person_id')).toEqual([
-      ['ana', 1],
-    ]);
+    expect(
+      await sql.rows('pivot orders on currency using sum(total - cancelled) group by person_id'),
+    ).toEqual([['ana', 1]]);
   });
 
   const VALUES = `select 9007199254740993 as big, -12345678901234567890.10 as exact, '=1+1' as "@name", null as nothing,
@@ -216,7 +219,8 @@ describe('with accounts', () => {
   it('writes Parquet with exact sums, and keeps the old file if the query fails', async () => {
     const directory = await temporaryDirectory();
     const file = join(directory, "it's.parquet");
-    const query = 'select sum(total_minor) + 9007199254740993 as sum, sum(net) as net from orders; -- all';
+    const query =
+      'select sum(total_minor) + 9007199254740993 as sum, sum(total - cancelled) as net from orders; -- all';
     expect(await sql.rows(query, '--output', file)).toEqual([[file, 1]]);
     expect((await sql.command(["select error('no')", '--output', file])).exitCode).toBe(2);
     const read = await sql.command([`from '${file.replace("'", "''")}'`, '--csv']);
