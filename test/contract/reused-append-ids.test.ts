@@ -34,7 +34,7 @@ const toTill = (events: ProposedEvent[]) =>
   anAppend('ida', events, { aggregateType: 'till', appendId: appendIdOf(1) });
 const REUSED = { code: 'APPEND_ID_REUSED' };
 
-async function open(model: Model): Promise<CustomerStore> {
+async function open(model: Model) {
   const node = await openNode({ model, settings: { partitions: 1 } });
   onTestFinished(() => node.close());
   return node.store;
@@ -111,5 +111,78 @@ describe('an append id that was restored without its digest', () => {
     const copy = await copyAfter(append, model);
     expect(await append(copy)).toMatchObject({ repeated: true });
     await expect(copy.append(toTill([first[0]!]), anyCall)).rejects.toMatchObject(REUSED);
+  });
+});
+
+describe('a retry with its fields in another order', () => {
+  const withMetadata = (event: ProposedEvent, json: string) => ({ ...event, metadata: utf8Bytes(json) });
+  const first = withMetadata(anEvent('sold', { cents: 5, card: '1234' }), '{"by":"jon","desk":2}');
+  const reordered = withMetadata(anEvent('sold', { card: '1234', cents: 5 }), '{ "desk": 2, "by": "jon" }');
+  const REPEATED = { repeated: true, firstRevision: 0, lastRevision: 0 };
+  const mask = sanitize({ name: 'mask', of, mask: { 'data.card': (card) => card.slice(-2) } });
+
+  async function storeWithFirst(model = modelWith()) {
+    const store = await open(model);
+    await store.append(toTill([first]), anyCall);
+    return store;
+  }
+
+  it.each([
+    ['no stages', []],
+    ['a stage', [mask]],
+  ])('is a repeat with %s, and other values are not', async (_, stages) => {
+    const store = await storeWithFirst(modelWith(stages));
+    expect(await store.append(toTill([reordered]), anyCall)).toMatchObject(REPEATED);
+    const others = [
+      [{ ...reordered, data: sold(6, { card: '1234' }).data }],
+      [{ ...reordered, data: sold(5).data }],
+      [{ ...reordered, type: 'voided' }],
+      [{ ...reordered, occurredAtMs: 1000 }],
+      [withMetadata(reordered, '{"by":"jon"}')],
+      [reordered, reordered],
+    ];
+    for (const other of others)
+      await expect(store.append(toTill(other), anyCall)).rejects.toMatchObject(REUSED);
+    const appends = [reordered, sold(6)].map((event) => toTill([event]));
+    const { checks } = await store.checkAppends(
+      { customerId: 'ida', aggregateType: 'till', appends },
+      anyCall,
+    );
+    expect(checks).toMatchObject([{ answer: REPEATED }, { answer: REUSED }]);
+  });
+
+  it.each([
+    ['gained a default', { tip: z.int().default(0) }],
+    ['gained a normal form', { card: z.string().transform((card) => `#${card}`) }],
+  ])('is a repeat after the schema has %s', async (_, more) => {
+    const [source, copy] = [await storeWithFirst(), await open(modelWith([], tillWith(more)))];
+    for await (const { customers } of source.export({ after: NO_BYTES }, anyCall))
+      for (const history of customers) await copy.restore(history, anyCall);
+    expect(await copy.append(toTill([reordered]), anyCall)).toMatchObject(REPEATED);
+  });
+
+  it('must have the streams and values of the first write', async () => {
+    const store = await open(modelWith());
+    const order = anAppend('ida', [anOrder('a')]);
+    const write = (id: number, streams: WriteRequest['streams'], value?: number) =>
+      store.write(
+        aWrite('ida', value ? [{ name: 'cart', value }] : [], { appendId: appendIdOf(id), streams }),
+        anyCall,
+      );
+    await write(1, [toTill([first]), order]);
+    expect(await write(1, [toTill([reordered]), order])).toMatchObject({ repeated: true });
+    await expect(write(1, [toTill([reordered])])).rejects.toMatchObject(REUSED);
+    await expect(write(1, [toTill([reordered]), order], 1)).rejects.toMatchObject(REUSED);
+    await write(2, [toTill([first])], 1);
+    await expect(write(2, [toTill([reordered])])).rejects.toMatchObject(REUSED);
+    await expect(write(2, [toTill([reordered])], 2)).rejects.toMatchObject(REUSED);
+  });
+
+  it('needs the stored events as proof, unlike an exact retry', async () => {
+    const store = await storeWithFirst();
+    await store.append(anAppend('ida', [anOrder('a')]), anyCall);
+    await store.remove({ customerId: 'ida', aggregateType: 'till' }, anyCall);
+    expect(await store.append(toTill([first]), anyCall)).toMatchObject(REPEATED);
+    await expect(store.append(toTill([sold(6)]), anyCall)).rejects.toMatchObject(REUSED);
   });
 });

@@ -21,6 +21,14 @@ import type { IncomingWrite } from './write-for-stages.js';
 /** One for each stream of a request; undefined where all its events were dropped. */
 type KeptStreams = readonly (AppendedStream | undefined)[];
 
+interface FirstAnswer {
+  readonly streams: KeptStreams;
+  readonly index: number;
+  readonly valueVersion: number;
+  /** Set if no digest proves that the request is a repeat, so that its events must be compared. */
+  readonly isUnchecked: boolean;
+}
+
 /**
  * Returns the request digest of a write that has passed stages. An entry has only the streams that kept events. Its
  * digest records which ones these were, since no row does.
@@ -41,7 +49,7 @@ export function firstAnswer(
   address: CustomerAddress,
   rows: CustomerRows,
   digest: Digest,
-): { streams: KeptStreams; index: number; valueVersion: number } | undefined {
+): FirstAnswer | undefined {
   const { request, hidden } = incoming;
   const { appendId, streams } = request;
   const recordOf = (id: Uint8Array) => rows.latestAppend(rows.appendKey(address, id));
@@ -49,23 +57,24 @@ export function firstAnswer(
   if (first === undefined) return undefined;
   const further = streams.map(({ aggregateType }) => recordOf(rows.furtherAppendId(appendId, aggregateType)));
   const isStored = (other: Uint8Array) => Buffer.compare(first.requestDigest, other) === 0;
-  const answer = (records: readonly (AppendRecord | undefined)[]) => ({
+  const answer = (records: readonly (AppendRecord | undefined)[], isUnchecked: boolean) => ({
     streams: records.map((record) => record && appendedStream(record)),
     index: first.index,
     valueVersion: valueVersionOf(first),
+    isUnchecked,
   });
   // The row of the id itself is that of the first stream that kept events, if any did.
   const candidates = [...streams.map((_, at) => further.with(at, first)), further];
   for (const form of incoming.hiddenForms()) {
     const found = candidates.find((records) => isStored(stagedDigest(form, records.map(Boolean), digest)));
-    if (found !== undefined) return answer(found);
+    if (found !== undefined) return answer(found, false);
   }
-  // Restored rows have no digest. Rows from before the model had its stages have the digest of the request as it was
-  // sent.
-  const isSame =
-    first.requestDigest.length === 0 || [request, hidden].some((one) => isStored(requestDigest(one, digest)));
-  if (!isSame) throw reused(first);
-  return candidates[0]!.every(Boolean) ? answer(candidates[0]!) : undefined;
+  // Rows from before the model had its stages have the digest of the request as it was sent.
+  const isSame = [request, hidden].some((one) => isStored(requestDigest(one, digest)));
+  if (candidates[0]!.every(Boolean)) return answer(candidates[0]!, !isSame);
+  // Restored rows have no digest.
+  if (!isSame && first.requestDigest.length > 0) throw reused(first);
+  return undefined;
 }
 
 function appendedStream({ firstRevision, lastRevision, beganStream }: AppendRecord): AppendedStream {

@@ -178,7 +178,7 @@ function answerAgain(
   tombstone: Tombstone | undefined,
 ): AppendDecision {
   const [first] = earlier;
-  // Rows that were rebuilt from events have no digest. The leader then compares the events (compare-retry.ts).
+  // Unless the digests prove a repeat, the leader compares the events before it answers (compare-retry.ts).
   const isComparable = first.requestDigest.length > 0;
   const isOther = isComparable && Buffer.compare(first.requestDigest, entry.requestDigest) !== 0;
   const erasures: Erasure[] = [];
@@ -195,10 +195,9 @@ function answerAgain(
   if (entry.values.some(({ name, value }) => value !== undefined && !hasValue(name)))
     erasures.push(ERASED_VALUES);
   if (isRedactedAppend(tombstone?.redactions, entry.appendId)) erasures.push(ERASED_BY_REDACTION);
-  const error = isOther ? reused(first) : streams.length < entry.streams.length ? notAllThere() : undefined;
-  const unchecked = !isComparable && { isUnchecked: true };
+  const unchecked = (!isComparable || isOther) && { isUnchecked: true };
   const outcome: Outcome =
-    error === undefined
+    streams.length === entry.streams.length
       ? {
           kind: 'appended',
           streams,
@@ -207,7 +206,7 @@ function answerAgain(
           repeated: true,
           ...unchecked,
         }
-      : { kind: 'refused', error };
+      : { kind: 'refused', error: isOther ? reused(first) : notAllThere() };
   return { outcome, commits: [], erasures };
 }
 

@@ -208,7 +208,7 @@ export class CustomerWrites {
     if (failure !== undefined) throw failure;
     const first = this.copy.guard(() => firstAnswer(incoming, address, customers, this.environment.digest));
     if (first === undefined) return undefined;
-    this.checkRepeat(incoming.hidden, hash);
+    if (first.isUnchecked) this.checkRepeat(incoming.hidden, hash);
     return {
       streams: answeredStreams(request, first.streams),
       repeated: true,
@@ -277,8 +277,13 @@ export class CustomerWrites {
     this.copy.checkServing();
     const entry = this.stagedEntry(incoming, passed, context);
     if (passed.isImported) entry.isImported = true;
+    // An append with the same id may have been stored while the stages ran.
+    const answer: Answerer<WriteRequest, WriteResult> = (call, outcome) => {
+      const written = this.writeResult(call, outcome);
+      return appended(outcome).isUnchecked ? this.ifRepeat(incoming.hidden, hash, written) : written;
+    };
     const result = await promised<WriteResult>((reply) =>
-      this.proposeWrite(entry, { ...reply, request: passed, hash, context }, this.writeResult),
+      this.proposeWrite(entry, { ...reply, request: passed, hash, context }, answer),
     );
     let keptAt = 0;
     const kept = passed.streams.map(({ events }) =>

@@ -17,7 +17,7 @@ export interface AppendedStream {
 export type Outcome =
   /**
    * `index` is that of the entry that wrote it. `valueVersion` means nothing unless it had values. With `isUnchecked`
-   * it counts as a repeat by its append id alone, because the digest of the first request is not known.
+   * it counts as a repeat by its append id alone, because the first request's digest is unknown or differs.
    */
   | {
       kind: 'appended';
