@@ -30,6 +30,8 @@ const TIME = /^[\s,T]*(?:at\s+)?(\d{1,2}):(\d{2})(?::(\d{2}(?:\.\d+)?))?\s*([ap]
 const DATE_LENGTH_MAX = 100;
 /** Seconds since 1970 from 2001 to 2286, and milliseconds for the same years. */
 const EPOCH = /^\d{10}(?:\d{3})?(?:\.\d+)?$/;
+/** A spreadsheet's count of days from 1927 to 2173, with the time of day as its fraction. */
+const SERIAL = /^\d{5}(?:[.,]\d+)?$/;
 
 /** Parses a time as people, shops and spreadsheets write it. @throws DateError */
 export function parseDate(text: string, rules: DateRules): Date {
@@ -37,6 +39,11 @@ export function parseDate(text: string, rules: DateRules): Date {
   if (plain.length > DATE_LENGTH_MAX) throw new DateError('is too long for a date');
   if (EPOCH.test(plain))
     return new Date(Math.round(Number(plain) * (plain.split('.')[0]!.length === 10 ? 1000 : 1)));
+  if (SERIAL.test(plain))
+    throw new DateError(
+      "seems to be a spreadsheet's serial number, which may count from 1900 or 1904: import the workbook with " +
+        'this column formatted as dates, or format it and export again',
+    );
   const { day, rest } = dayOf(plain, rules);
   try {
     return parseMoment(day === undefined ? plain : `${day}${timeOf(rest)}`, rules.zone);
