@@ -1,6 +1,6 @@
 import type { ReadyMapping } from './ready-mapping.js';
 import { REGISTERED } from './registered-event.js';
-import { objectInEvent, otherEvent } from './stripe-events.js';
+import { isFromTestMode, objectInEvent, otherEvent } from './stripe-events.js';
 
 const metadata = { source: { value: 'stripe' }, customerNumber: 'customerNumber' } as const;
 
@@ -14,6 +14,7 @@ export const STRIPE_CUSTOMERS: ReadyMapping = {
     name: ['Name', 'Card Name'],
     phone: 'Phone',
     delinquent: ['Delinquent', 'Total Spend', 'Default Source'],
+    mode: 'livemode',
     street: ['Address Line1', 'Card Address Line1'],
     street2: ['Address Line2', 'Card Address Line2'],
     city: ['Address City', 'Card Address City'],
@@ -26,6 +27,7 @@ export const STRIPE_CUSTOMERS: ReadyMapping = {
   metadata,
   events: [REGISTERED],
   unwrap: (outer) => objectInEvent(outer, /^customer\.(?:created|updated)$/),
-  reasonToLeaveOut: otherEvent,
+  reasonToLeaveOut: (record) =>
+    otherEvent(record) ?? (isFromTestMode(record) ? 'with a test customer' : undefined),
   unneededColumns: ['total spend|average order|refunded volume|dispute losses|tax exempt|tax location.*'],
 };

@@ -1,5 +1,6 @@
 /** Stripe's webhooks and its list of events wrap each object: https://docs.stripe.com/api/events/object. */
 import { shorten } from '../../lib/text/shorten.js';
+import { plainWord } from '../labels-and-booleans.js';
 import type { MappedRecord } from '../mapped-record.js';
 
 const SHOWN_MAX = 50;
@@ -31,4 +32,9 @@ export function otherEvent(record: MappedRecord): string | undefined {
   return record.text('account') === ''
     ? `with Stripe's event "${shorten(record.text('type'), SHOWN_MAX)}"`
     : 'with an event of a connected account';
+}
+
+/** The dashboard's exports have `Test` in the column `Mode`, and the API's objects have `livemode: false`. */
+export function isFromTestMode(record: MappedRecord): boolean {
+  return ['test', 'false'].includes(plainWord(record.text('mode')));
 }

@@ -11,7 +11,7 @@ import type { Remark } from '../remark.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { moneyIn, withFormerAmount } from './shop-order.js';
 import { PREVENTION_UNCLEAR, withPreventionOutcome } from './stripe-disputes.js';
-import { objectInEvent, otherEvent, withEventContext } from './stripe-events.js';
+import { isFromTestMode, objectInEvent, otherEvent, withEventContext } from './stripe-events.js';
 
 const RECEIVED = ['paid', 'succeeded', 'refunded', 'partiallyrefunded', 'partialrefund', 'disputed'];
 /** The outcomes of a dispute that cost the shop no further money: https://docs.stripe.com/api/disputes/object. */
@@ -87,11 +87,6 @@ const INTENT_WITHOUT_REFUNDS: Remark = {
     `${counted(intents, 'payment intent')} came without the charge, which is where refunds show. Fetch them with expand[]=data.latest_charge, or import the charges.`,
 };
 
-const TEST_CHARGE: Remark = {
-  code: 'test-charge',
-  text: (charges) =>
-    `${counted(charges, 'charge')} came from Stripe's test mode and moved no money, but counted like any other payment. For real sums, import only exports of live mode.`,
-};
 const CAPTURE_UNCLEAR: Remark = {
   code: 'capture-unclear',
   text: (charges) =>
@@ -142,6 +137,7 @@ function reasonToLeaveOut(record: MappedRecord): string | undefined {
     throw new BadLine(
       `it is Stripe's object "${shorten(kind, 40)}" and no payment. Import the charges instead`,
     );
+  if (isFromTestMode(record)) return 'with a test charge';
   const status = record.text('status');
   if (!RECEIVED.includes(plainWord(status))) return `with status "${shorten(status, 30)}"`;
   // The dashboard lists some payments a second time, as the intent without its charge.
@@ -152,7 +148,6 @@ function reasonToLeaveOut(record: MappedRecord): string | undefined {
 function eventsOf(record: MappedRecord): KeyedEvent[] {
   const isIntent = record.text('object') === 'payment_intent';
   if (isIntent) record.remark(INTENT_WITHOUT_REFUNDS);
-  if (['test', 'false'].includes(plainWord(record.text('mode')))) record.remark(TEST_CHARGE);
   const id = (isIntent && record.text('charge')) || keyPart(record, 'id');
   const { paid, refundedMinor, formerMinor } = amountsOf(record);
   const paidAt = record.date(['createdAt', 'createdSeconds']);

@@ -354,8 +354,13 @@ describe('payments from the dashboard of Stripe', () => {
     expect(sales[1]?.occurredAt).toEqual(new Date('2024-05-06T07:00Z'));
   });
 
-  it.each(['Test', 'Live'])('warn only of test mode: %s', async (mode) => {
-    expect((await importing(table('0,,', mode))).printed.includes('test mode')).toBe(mode === 'Test');
+  it.each([
+    ['Test', ''],
+    ['Live', 'received 1200'],
+  ])('leave out only test mode: %s', async (mode, money) => {
+    const imported = await importing(table('0,,', mode));
+    expect(imported).toMatchObject({ exitCode: 0, money });
+    expect(imported.printed.includes('with a test charge')).toBe(mode === 'Test');
   });
 });
 
@@ -378,13 +383,24 @@ describe('payments from the API of Stripe', () => {
   });
   const list = (...data: object[]) => ({ object: 'list', data });
 
-  it.each([
-    [{ livemode: false }, "1 charge came from Stripe's test mode"],
-    [{ disputed: true }, 'outcome is not in the file'],
-  ])('count with a warning: %j', async (more, warning) => {
-    expect(await importing(list(charge(more)))).toMatchObject({
+  it('count a disputed charge with a warning', async () => {
+    expect(await importing(list(charge({ disputed: true })))).toMatchObject({
       money: 'received 1200',
-      printed: expect.stringContaining(warning),
+      printed: expect.stringContaining('outcome is not in the file'),
+    });
+  });
+
+  const customer = { id: 'cus_1', object: 'customer', created: 1_711_965_600, delinquent: false };
+
+  it.each([
+    ['charge', charge({ livemode: false })],
+    ['charge', intent(charge({ livemode: false }))],
+    ['customer', { ...customer, email: 'max@example.org', livemode: false }],
+  ])('leave out a %s from test mode', async (kind, object) => {
+    expect(await importing(list(object))).toMatchObject({
+      exitCode: 0,
+      money: '',
+      printed: expect.stringContaining(`with a test ${kind}`),
     });
   });
 
