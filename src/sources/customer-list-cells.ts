@@ -4,12 +4,14 @@ import { isSame } from '../lib/json/json-equality.js';
 import { plainWord } from '../lib/text/normalize-name.js';
 import { counted } from '../lib/text/printable.js';
 import { BadLine } from './bad-line.js';
+import type { Names } from './columns.js';
 import { evaluate, holds } from './evaluate-mapping.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent, Mapping } from './mapping.js';
 import type { Remark } from './remark.js';
 
-const LIST_TYPES = ['registered', 'consent-given', 'consent-withdrawn', 'tagged', 'note-added'];
+const CONSENT_TYPES = ['consent-given', 'consent-withdrawn'];
+const LIST_TYPES = ['registered', ...CONSENT_TYPES, 'tagged', 'note-added'];
 const REGISTRATION_FIELDS = ['name', 'email', 'phone', 'address', 'channel'];
 /** A plain "no" is not among these, because Shopify's CSV also writes it for a customer who has opted out. */
 export const UNASKED_WORDS = ['notsubscribed', 'neversubscribed', 'nonsubscribed', 'pending'];
@@ -17,8 +19,8 @@ export const UNASKED_WORDS = ['notsubscribed', 'neversubscribed', 'nonsubscribed
 export const SHORT_ROW: Remark = {
   code: 'short-row',
   text: (count) =>
-    `${counted(count, 'row')} had fewer cells than the header. Contact data, tags and traits with a missing cell ` +
-    'stay as stored. If the cells are meant to be empty, add their separators.',
+    `${counted(count, 'row')} had fewer cells than the header. Contact data, consents, tags and traits with a missing ` +
+    'cell stay as stored. If the cells are meant to be empty, add their separators.',
 };
 
 /** Whether a mapping describes the current state of customers rather than a series of events. */
@@ -51,7 +53,8 @@ export function listCellsOf(
     : [];
   const tagColumns = mapping.events.filter(({ type }) => type === 'tagged').flatMap(tagColumnsOf);
   const lacksTags = isShort && tagColumns.some(isMissing);
-  if (truncated.length > 0 || lacksTags) record.remark(SHORT_ROW);
+  const lacksAnswer = isShort && mapping.events.some((event) => lacksConsentCell(record, event));
+  if (truncated.length > 0 || lacksTags || lacksAnswer) record.remark(SHORT_ROW);
   return {
     ...refusalsOf(record, mapping),
     blanks: (['phone', 'address'] as const).filter((part) =>
@@ -64,13 +67,23 @@ export function listCellsOf(
   };
 }
 
+/** Whether the event is a consent or a withdrawal that depends on a cell which a short row lacks. */
+export function lacksConsentCell(record: MappedRecord, { type, when = [] }: MappedEvent): boolean {
+  return CONSENT_TYPES.includes(type) && when.some((condition) => isCutOff(record, condition));
+}
+
+function isCutOff(record: MappedRecord, { column }: { column: Names }): boolean {
+  return record.text(column) === '' && [column].flat().some((name) => record.lacksCell(name));
+}
+
 function refusalsOf(record: MappedRecord, { events }: Mapping): Pick<ListRow, 'refusals' | 'refusedAtMs'> {
   const refusedAtMs = new Map<string, number>();
   const refusals = new Map<string, 'no' | 'unasked' | 'blank'>();
   for (const { type, when = [], data, time } of events) {
     if (type !== 'consent-given') continue;
     const failed = when.filter(
-      (condition) => record.hasColumn(condition.column) && !holds(condition, { record }),
+      (condition) =>
+        record.hasColumn(condition.column) && !isCutOff(record, condition) && !holds(condition, { record }),
     );
     const purpose =
       failed.length === 0 || data.purpose === undefined ? '' : evaluate(data.purpose, { record });

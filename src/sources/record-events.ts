@@ -19,7 +19,7 @@ import { isPlaceholderId } from '../core/shop/placeholder-ids.js';
 import { shorten } from '../lib/text/shorten.js';
 import { BadLine } from './bad-line.js';
 import { codeOf, EMAIL, plainCode } from './cells.js';
-import { isList } from './customer-list-cells.js';
+import { isList, lacksConsentCell } from './customer-list-cells.js';
 import { evaluateMetadata, holds, type Item, type Scope } from './evaluate-mapping.js';
 import { partsOf } from './item-limits.js';
 import type { KeyedEvent } from './keyed-event.js';
@@ -107,8 +107,8 @@ function addressOrCode(code: string): string {
 
 function eventsOf(scope: Scope, { mapping, sales }: NamedMapping): KeyedEvent[] {
   const { record } = scope;
-  const applying = mapping.events.filter(({ when = [] }) =>
-    when.every((condition) => holds(condition, scope)),
+  const applying = mapping.events.filter(
+    (event) => (event.when ?? []).every((one) => holds(one, scope)) && !lacksConsentCell(record, event),
   );
   const optsOut = applying.some(({ type }) => type === 'consent-withdrawn') && isList(mapping);
   const described = applying.flatMap((event) =>

@@ -26,6 +26,8 @@ export interface TableRecord {
 const RECORD_LENGTH_MAX = 1024 * 1024;
 const CODE_FENCE = /^```\w*$/;
 const NEVER_CLOSED = 'a quote in it is never closed; a quote inside of quotes is written twice';
+const CUT_OFF =
+  'it lacks cells and a line end, so the file seems to be cut off. Export it again, or end the line if it is whole';
 
 /** Counts for the lines that continue a quoted cell. They show whether its quote was left open by mistake. */
 interface Continuation {
@@ -155,10 +157,12 @@ export class TableRecords {
     const [row = []] = this.#parser.parse(plain, 0, false).data as string[][];
     const cells = row.map((cell) => cell.trim());
     const unreadable = lines.find((line) => line.problem !== undefined);
-    const problem = unreadable?.problem ?? ownProblem;
-    if (problem === undefined && cells.every((cell) => cell === '')) return;
+    if (unreadable === undefined && ownProblem === undefined && cells.every((cell) => cell === '')) return;
+    const isCutOff = !lines.at(-1)!.terminated && cells.length < (this.#columnCount ?? 0);
+    const problem = unreadable?.problem ?? ownProblem ?? (isCutOff ? CUT_OFF : undefined);
+    const isPartial = unreadable !== undefined || problem === CUT_OFF;
     const [lineNumber, lastLineNumber] = [lines[0]!.number, lines.at(-1)!.number];
-    records.push({ lineNumber, lastLineNumber, cells, text, problem, isPartial: unreadable !== undefined });
+    records.push({ lineNumber, lastLineNumber, cells, text, problem, isPartial });
   }
 }
 
