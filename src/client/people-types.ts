@@ -38,7 +38,7 @@ export interface IdentifyOptions extends CallOptions {
    * Set this if the data is not an order, payment or registration. Such data does not let a removed person begin anew.
    */
   passive?: boolean;
-  /** Stores and links nothing. A customer that would get an id from Ringfold has an empty one. */
+  /** Stores and links nothing. A customer that would get an id from Ringfold has an empty one, unless it is `imported`. */
   dryRun?: boolean;
   /** The data is history from another system. A person who enters a segment by its links does so as a backfill. */
   imported?: boolean;

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { customer } from '../../src/core/model/index.js';
 import { collect } from '../support/collect.js';
+import { byAddress } from '../support/customer-ids.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
 import { day, orderReport } from '../support/reports.js';
 
@@ -210,7 +211,7 @@ it('imports no money of a refused order', async () => {
       [head, ...rows].join('\n'),
     );
     expect(stderr).toContain('refused it: secret');
-    const events = await collect(shop.root.read('ivo@example.com'));
+    const events = await collect(byAddress(shop.root).read('ivo@example.com'));
     expect(events.flatMap(({ data }) => Object(data).orderId ?? []).join('')).toBe('#10#10#10#20#20#20');
   }
 });
@@ -238,6 +239,6 @@ it.each(['dated', 'undated'])('imports the withdrawal in a refused row of a list
   expect(await importRow('Lea,,yes', 1)).toMatchObject({ exitCode: 0 });
   for (let round = 0; round < 2; round++)
     expect((await importRow('X,,no', 2)).stderr).toContain('refused it');
-  const events = await collect(shop.root.read(email));
+  const events = await collect(byAddress(shop.root).read(email));
   expect(events.filter(({ type }) => type === 'consent-withdrawn')).toHaveLength(1);
 });

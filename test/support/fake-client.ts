@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 import { recordedEvent } from '../../src/client/calls/results.js';
-import type { Identified } from '../../src/client/people-types.js';
+import type { Identified, Identifiers, IdentifyOptions } from '../../src/client/people-types.js';
 import type {
   AppendItem,
   AppendOptions,
@@ -185,8 +185,11 @@ export class FakeClient extends ClientWithoutCalls {
   }
 
   /** It has no identifiers, which an import asks about. */
-  override async identify(): Promise<Identified> {
-    return { status: 'created', customerId: '', linked: [], refusals: [], hasIdentities: false };
+  /** Names a new customer after its identifier, so that tests can tell their customers apart. */
+  override async identify(ids: Identifiers, options: IdentifyOptions = {}): Promise<Identified> {
+    const named = ids.customerId || ids.email || Object.values(ids).find(Boolean) || '';
+    const customerId = options.dryRun ? '' : named;
+    return { status: 'created', customerId, linked: [], refusals: [], hasIdentities: false };
   }
 
   override async clusterId(): Promise<string> {

@@ -1,6 +1,7 @@
 import { type Client, connect, type RecordedEvent } from '../../src/client/index.js';
 import type { CustomerState } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
+import { byAddress, type ClientByAddress, customerIdOf } from './customer-ids.js';
 import { runAt } from './real-node.js';
 
 type Row = Readonly<Record<string, string | number>>;
@@ -50,10 +51,12 @@ export function stripePayment(email: string, id: string, amount: number, more: R
 export class ImportedShop {
   readonly node: RunningNode;
   readonly client: Client;
+  readonly byAddress: ClientByAddress;
 
   constructor(node: RunningNode) {
     this.node = node;
     this.client = connect({ address: node.address });
+    this.byAddress = byAddress(this.client);
   }
 
   /** @returns the exit code, all that was printed, and the fields of the summary */
@@ -66,7 +69,7 @@ export class ImportedShop {
 
   /** The sums in euros, with the counts of orders and items. */
   async sums(customerId: string) {
-    const lookup = await this.client.get<CustomerState>(customerId);
+    const lookup = await this.byAddress.get<CustomerState>(customerId);
     if (lookup.status !== 'found') throw new Error(`${customerId} is ${lookup.status}`);
     const { orders, spend } = lookup.state;
     const { placedMinor = 0, cancelledMinor = 0, paidMinor = 0, refundedMinor = 0 } = spend.EUR ?? {};
@@ -82,7 +85,7 @@ export class ImportedShop {
 
   async events(customerId: string): Promise<RecordedEvent[]> {
     const events: RecordedEvent[] = [];
-    for await (const event of this.client.read(customerId)) events.push(event);
+    for await (const event of this.byAddress.read(customerId)) events.push(event);
     return events;
   }
 
@@ -90,6 +93,10 @@ export class ImportedShop {
   async items(customerId: string): Promise<string[] | undefined> {
     const lists = (await this.events(customerId)).map(({ data }) => Object(data).items);
     return lists.findLast(Boolean)?.map(({ quantity, name }: Row) => `${quantity} ${name}`);
+  }
+
+  idOf(who: string): Promise<string> {
+    return customerIdOf(this.client, who);
   }
 
   async close(): Promise<void> {

@@ -22,7 +22,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
       "columns of a customer list to store as traits, like plan,tier, or '*' for all unread ones",
       parseTraits,
     )
-    .option('--identify', 'find and link persons by their identifiers; new customers get opaque ids')
+    .option('--identify', 'find and link persons by their identifiers, as the ready mappings always do')
     .addOption(new Option('--dates <order>', 'how to read dates like 03/04/2025').choices(DATE_ORDERS))
     .addOption(new Option('--decimal <sign>', 'decimal sign, for amounts like 1,049').choices(DECIMAL_SIGNS))
     .option(
@@ -101,7 +101,7 @@ Examples:
   $ ringfold import events.jsonl
   $ ringfold import shopify-orders.csv --dry-run
   $ ringfold import shopify-orders.csv --as-of 2026-01-31T18:00:00+01:00
-  $ ringfold import shopify-customers.csv --identify
+  $ ringfold import users.csv --mapping users.json --identify
   $ ringfold import contacts.csv --traits plan,seats --as-of 2026-01-31
   $ ringfold import loans.csv --mapping my-columns.json --on-change correct
   $ ringfold import CDNOW_sample.txt

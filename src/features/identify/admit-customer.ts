@@ -4,7 +4,7 @@ import type { RemovalGuards } from '../../core/shop/guarded-write.js';
 import type { IdentifyRequest } from '../../core/shop/people.js';
 import { CONTACT_EVIDENCE } from '../../core/shop/provisional-link-evidence.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
-import type { Beginning } from '../identity/aggregates.js';
+import { type Beginning, identity } from '../identity/aggregates.js';
 import { areLinked, type CustomerIdentity, halfOf } from '../identity/customer-identities.js';
 import type { Claimant } from '../identity/identifier-claims.js';
 import { CUSTOMER_ID, EMAIL } from '../identity/identifiers.js';
@@ -69,7 +69,7 @@ export async function admitCustomer(
 async function establish(attempt: Attempt, plan: Admission<UsableName>) {
   const { services, guards, context, removalCheck } = attempt;
   const { naming, found, removedAtMs, beginsAs: kind } = plan;
-  if (found === undefined) return await holderOrNew(attempt, { ...naming, removedAtMs });
+  if (found === undefined) return await holderOrNew(attempt, { ...naming, removedAtMs }, plan.others);
   if (kind === undefined) return { subject: found, isCreated: false };
   const sinceMs = plan.isNew ? services.clock.nowMs() : undefined;
   const beginning = { kind, removedAtMs, isIdentified: true, sinceMs };
@@ -78,14 +78,29 @@ async function establish(attempt: Attempt, plan: Admission<UsableName>) {
   return { subject, isCreated: true };
 }
 
-async function holderOrNew(attempt: Attempt, name: UsableName) {
+async function holderOrNew(attempt: Attempt, name: UsableName, others: readonly UsableName[] = []) {
   const holder = await name.lookup.holder();
   if (holder !== undefined) return { subject: holder, isCreated: false };
-  const claimant = newClaimant(attempt.services, name);
+  const isImported = attempt.request.isImported && !isDevice(name);
+  const imported = isImported ? await importedIdIfUnused(attempt, name, others) : undefined;
+  const claimant = { ...newClaimant(attempt.services, name), ...imported };
   const subject = await take(attempt, name, claimant);
   const isCreated = subject.customerId === claimant.customerId;
   if (isCreated) attempt.removalCheck.recordBegun(subject.customerId);
   return { subject, isCreated };
+}
+
+/** Prefers the id of a free email address, because that is the identifier which most of a shop's files have. */
+async function importedIdIfUnused(
+  { services, context }: Attempt,
+  name: UsableName,
+  others: readonly UsableName[],
+): Promise<{ customerId: string } | undefined> {
+  const address = others.find(({ kind }) => kind === EMAIL);
+  const isFree = address !== undefined && (await address.lookup.holder()) === undefined;
+  const customerId = services.hiddenIds.importedCustomerId(isFree ? address : name);
+  const status = await services.identities.statusOf(customerId, identity.type, context);
+  return status === 'not_found' ? { customerId } : undefined;
 }
 
 export function newClaimant(

@@ -240,14 +240,15 @@ function identifiedBy(
 }
 
 function resultOf(
-  { links, refusals, hasKeys }: Identifying,
+  { services, request, links, refusals, hasKeys }: Identifying,
   { names, formerAddress }: Findings,
   { status, customerId, removedAtMs }: Pick<IdentifyResult, 'status' | 'customerId' | 'removedAtMs'>,
 ): IdentifyResult {
   const { tombstones } = names[0]!;
+  const isForeseen = request.isImported && status === 'created' && customerId === '';
   return {
     status,
-    customerId,
+    customerId: isForeseen ? services.hiddenIds.importedCustomerId(names[0]!) : customerId,
     linked: links.linked,
     refusals: refusals.all,
     removedAtMs,

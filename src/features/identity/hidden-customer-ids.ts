@@ -110,6 +110,16 @@ export class HiddenIds {
   }
 
   /**
+   * Returns the id for a customer that an import creates with this identifier. It is always the same, so that a later
+   * import finds the append ids of that customer after its removal. Empty if the cluster has no key.
+   */
+  importedCustomerId({ kind, value }: Identifier): string {
+    if (this.keys.length === 0) return '';
+    const digest = createHmac('sha256', this.keys[0]!).update(`\0${kind}\0${value}`).digest('hex');
+    return `cus_${digest.slice(0, 32)}`;
+  }
+
+  /**
    * Reads the keys again. After a failure the known keys stay in use, so that an outage of their partition does not
    * stop the other partitions.
    */

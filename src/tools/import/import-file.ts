@@ -191,26 +191,24 @@ export class FileImport {
     const writes = dryRun === undefined ? new RetriedWrites(client!) : undefined;
     const store = writes?.store ?? dryRun!.storeFor(client && importStoreOf(client), callOptions);
     const announced = client ? audience.around(store, client, callOptions) : store;
-    const people = client && peopleChecks(client, callOptions, resolved, options);
+    const people = peopleChecks(dryRun?.peopleFor(client) ?? client!, callOptions, options);
     const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);
     const sender = new AppendSender(writer, written, badLines, (append) => this.#preview?.add(append));
     const { streams, optOuts } = writer;
-    const formerBuyers =
-      people &&
-      new FormerBuyers({
-        store,
-        callOptions,
-        policy: policyOf(options),
-        suppressions: people.suppressions,
-        sender,
-      });
+    const formerBuyers = new FormerBuyers({
+      store,
+      callOptions,
+      policy: policyOf(options),
+      suppressions: people.suppressions,
+      sender,
+    });
     return {
       read,
       badLines,
       continuity: new DumpContinuity(store, callOptions, compared.remarks, options.onRemoved === 'restore'),
       target: new ResolveStage(
         sender,
-        { client, people, formerBuyers, optOuts, callOptions, streams, result: resolved, badLines },
+        { client, store, people, formerBuyers, optOuts, callOptions, streams, result: resolved, badLines },
         options,
       ),
       leftOutOrders: new LeftOutOrders({

@@ -2,7 +2,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   ConnectedShop,
-  type Hook,
   permutationsOf,
   shopifyCustomer,
   shopifyOptOut,
@@ -58,53 +57,21 @@ describe("an order with a friend's address", () => {
     },
   );
 
-  it('goes to the buyer with --identify', async () => {
+  it('goes to the buyer in an import', async () => {
     const { mark, fay, gil, hooks } = gift();
-    await store.import([hooks[2]], '--identify');
-    await store.import(hooks.slice(0, 2), '--identify');
+    await store.import([hooks[2]]);
+    await store.import(hooks.slice(0, 2));
     expect(await store.mailed(mark)).toEqual([fay]);
     expect((await store.person({ email: fay }))?.state?.orders.placed).toBe(1);
     expect((await store.person({ email: gil }))?.state?.orders.placed).toBe(0);
   });
 
-  it('goes to the buyer with --identify, even if the column of the contact is chosen as the id', async () => {
+  it('goes to the buyer even if the column of the contact is chosen as the id', async () => {
     const { mark, fay, gil, hooks } = gift();
-    await store.import([hooks[2]], '--identify', '--customer-id', 'email');
+    await store.import([hooks[2]], '--customer-id', 'email');
     await store.send(hooks[0]);
     expect(await store.mailed(mark)).toEqual([fay]);
     expect(await store.tracesOf(gil)).toEqual([]);
-  });
-
-  it("names the buyer's new customer without --identify, but does not lead to her", async () => {
-    for (const enter of [(hook: Hook) => store.send(hook), (hook: Hook) => store.import([hook])]) {
-      const { mark, fay, gil, hooks } = gift();
-      await store.import([hooks[2]]);
-      expect(await store.person({ email: fay })).toMatchObject({
-        id: gil,
-        state: { profile: { email: fay } },
-      });
-      for (const hook of hooks.slice(0, 2)) await enter(hook);
-      expect(await store.mailed(mark)).toEqual([fay]);
-      await store.erase(gil);
-      expect((await store.person({ email: fay }))?.state?.orders.placed).toBe(1);
-    }
-  });
-
-  it('stays with a stored friend without --identify, but brings nothing of the buyer along', async () => {
-    const { mark, id, fay, gil, hooks } = gift();
-    await store.import([shopifyOrder(id + 1, gil, null, { billing_address: { name: 'Gil' } })]);
-    expect((await store.import([hooks[2]])).output).toContain('stored-under-contact');
-    await store.import([hooks[0]]);
-    await store.import([hooks[2]], '--identify');
-    await store.send(hooks[0]);
-    expect(await store.mailed(mark)).toEqual([fay]);
-    const friend = await store.person(gil);
-    expect(friend?.state).toMatchObject({ orders: { placed: 2 } });
-    expect(friend?.state?.profile).toEqual({ email: gil, name: 'Gil' });
-    expect(await store.review(gil)).toMatchObject([{ reason: 'shared-number' }]);
-    await store.send(hooks[2]);
-    expect((await store.person({ email: fay }))?.state?.orders.placed).toBe(1);
-    expect((await store.erase(fay)).leftOut).toEqual([gil]);
   });
 
   it("stays with the account's other orders if the address is its former one", async () => {
@@ -194,10 +161,10 @@ describe('two customers of Stripe with one bookkeeper', () => {
     }
   });
 
-  it('are two persons with --identify, and after concurrent webhooks', async () => {
+  it('are two persons in an import, and after concurrent webhooks', async () => {
     const imported = bookkeeping();
-    await store.import(imported.hooks.slice(2), '--identify');
-    await store.import(imported.hooks.slice(0, 2), '--identify');
+    await store.import(imported.hooks.slice(2));
+    await store.import(imported.hooks.slice(0, 2));
     await imported.expectApart();
     const raced = bookkeeping();
     await Promise.all(raced.hooks.map((hook) => store.send(hook)));

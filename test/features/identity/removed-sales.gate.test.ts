@@ -1,5 +1,7 @@
 /** A removal follows the money: docs/reference/people.md. Most tests share one node. */
+
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { byAddress } from '../../support/customer-ids.js';
 import { startGuardedNode } from '../../support/guarded-node.js';
 import { stripePayment, table } from '../../support/shop-exports.js';
 import {
@@ -343,8 +345,8 @@ describe('on a node of its own', () => {
         JSON.stringify([stripeCharge('ch_Mia', null, 'mia@example.com', more)[2]]),
       );
     expect(await importCharge()).toMatchObject({ exitCode: 0 });
-    await root.remove('mia@example.com');
+    await byAddress(root).remove('mia@example.com');
     expect(await importCharge({ amount_refunded: 100 })).toMatchObject({ exitCode: 1 });
-    expect(await root.get('mia@example.com')).toMatchObject({ status: 'removed' });
+    expect(await byAddress(root).get('mia@example.com')).toMatchObject({ status: 'removed' });
   });
 });

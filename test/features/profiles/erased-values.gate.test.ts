@@ -184,7 +184,7 @@ describe('a deleted email address', () => {
 
   it("leaves the list although it is the customer's id, and a linked user has another", async () => {
     const { id, email, update } = account();
-    await shop.import([update(month(1))]);
+    await shop.import([update(month(1))], '--customer-id', 'email');
     await shop.import([update(month(2), deleted)], '--as-of', month(2), '--on-change', 'correct');
     expect(await shop.mailed(email)).toEqual([]);
     await warningsOf({ customerId: `u-${id}`, profile: { email: `work${id}@example.com` } });

@@ -39,7 +39,8 @@ it('counts orders once that are tracked while they are imported', async () => {
     event: 'Order Completed',
     properties: { order_id: String(1000 + at), total: 50, currency: 'EUR' },
   }));
-  const importing = shop.import(table(emails.map((email, at) => shopifyOrder(email, 1000 + at, 50))));
+  const file = table(emails.map((email, at) => shopifyOrder(email, 1000 + at, 50)));
+  const importing = shop.import(file, '--customer-id', 'Email');
   // The writers begin at opposite ends, so they meet whichever is faster.
   while (messages.length > 0)
     expect(await shop.post('batch', { batch: messages.splice(-30) })).toMatchObject({ status: 200 });

@@ -2,6 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, 
 import { connect } from '../../../src/client/index.js';
 import { customer, filter, sanitize } from '../../../src/core/model/index.js';
 import { run } from '../../support/command-line.js';
+import { withAddressIds } from '../../support/customer-ids.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { ImportedShop, shopifyOrder, stripePayment, table } from '../../support/shop-exports.js';
 
@@ -208,6 +209,7 @@ describe('a report', () => {
   });
 
   it('is recognised after an export into another store', async () => {
+    await withAddressIds(shop.client, id);
     await shop.import(exported());
     await reportOrder(2, 60, { refundedMinor: 3000 });
     const copy = await anotherShop();
@@ -253,9 +255,11 @@ describe('a redacted value stays out', () => {
       true,
     ],
   ])('at %s, when file %# is imported again', async (path, file, isDated) => {
+    await withAddressIds(shop.client, id);
     await shop.import(file(), ...(isDated ? asOf(1) : []));
     await shop.client.append(id, paid(1));
-    await shop.client.redact(id, 0, path);
+    const { revision } = (await shop.events(id)).find(({ type }) => type !== 'email-changed')!;
+    await shop.client.redact(id, revision, path);
     expect(await shop.import(file(), ...(isDated ? asOf(2) : []))).toMatchObject({ exitCode: 0 });
     expect(await storedText()).not.toContain(SECRET);
   });
@@ -273,7 +277,7 @@ describe('after a removal, the same file', () => {
   it("does not give the payer's charge to the buyer", async () => {
     const file = table([stripePayment('payer@example.com', `ch_${no}`, 90, { Description: SECRET })]);
     await shop.import(file);
-    await shop.client.remove('payer@example.com');
+    await shop.byAddress.remove('payer@example.com');
     await reportOrder(1, 90, { paymentId: `ch_${no}` });
     await shop.import(file);
     expect(await storedText()).not.toContain(SECRET);
@@ -283,7 +287,7 @@ describe('after a removal, the same file', () => {
     for (const asOfDay of [1, 2, 3]) {
       await shop.import(exported(), ...asOf(asOfDay), '--on-removed', 'restore');
       expect(await shop.sums(id)).toMatchObject({ orders: 1, paid: 90 });
-      await shop.client.remove(id);
+      await shop.byAddress.remove(id);
     }
   });
 });

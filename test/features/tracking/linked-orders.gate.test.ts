@@ -32,7 +32,7 @@ describe.each([
       async import() {
         for (const [at, order] of orders.entries()) {
           const file = table([shopifyOrder(ids[at]!, number, ...order)]);
-          const { exitCode, output } = await shop.import(file, '--mapping', 'shopify-orders');
+          const { exitCode, output } = await shop.import(file, '--customer-id', 'Email');
           expect(exitCode, output).toBe(0);
         }
       },

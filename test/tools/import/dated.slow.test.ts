@@ -51,7 +51,7 @@ describe('a dated export', () => {
 
   it('leaves a removed customer out, and restores one on request', async () => {
     await shop.import(exported(90), ...asOf(1));
-    await shop.client.remove(email);
+    await shop.byAddress.remove(email);
     expect(await shop.import(exported(90), ...asOf(2))).toMatchObject({ exitCode: 1, events: 0 });
     await shop.import(exported(90), ...asOf(2), '--on-removed', 'restore');
     await shop.import(exported(90, { 'Refunded Amount': 5 }), ...asOf(3));
@@ -83,7 +83,9 @@ describe('an import that another writer overtakes', () => {
 
   it('compares a line again that has met its revision by chance', async () => {
     const data = { orderId: `#${no}`, amount: { amountMinor: 9000, currency: 'EUR' } };
-    await importOvertaken(exported(90), () => shop.client.append(email, { type: 'payment-received', data }));
+    await importOvertaken(exported(90), () =>
+      shop.byAddress.append(email, { type: 'payment-received', data }),
+    );
     expect(await shop.sums(email)).toMatchObject({ orders: 1, paid: 90 });
   });
 

@@ -8,6 +8,8 @@ export async function storeUnmarked(
   change = (event: NewEvent) => event,
 ): Promise<void> {
   const { log } = (await run(['import', '-'], { stdin })).client;
-  for (const { customerId, appendId, type, data, metadata, occurredAt } of log)
+  // Earlier versions stored no address for a payer.
+  const stored = log.filter(({ type, metadata }) => type !== 'email-changed' || metadata.source !== 'stripe');
+  for (const { customerId, appendId, type, data, metadata, occurredAt } of stored)
     await client.append(customerId, change({ type, data, metadata, occurredAt }), { appendId });
 }

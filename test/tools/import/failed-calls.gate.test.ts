@@ -51,7 +51,7 @@ it.each<[string, () => unknown]>([
     async () => {
       const data = { orderId: '#1', itemCount: 1, total: { amountMinor: 2000, currency: 'EUR' } };
       await shop.client.append(BEN, { type: 'order-placed', data });
-      vi.spyOn(client, 'person').mockRejectedValueOnce(failure());
+      vi.spyOn(client, 'person').mockRejectedValue(failure());
     },
   ],
   ['ask whether anybody was removed', () => vi.spyOn(client, 'identify').mockRejectedValueOnce(failure())],

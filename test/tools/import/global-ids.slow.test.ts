@@ -58,14 +58,14 @@ describe("a customer of Shopify's GraphQL API", () => {
       const ids = await files.customerIds();
       expect(await files.import(graphql(number, fields), ...words)).toMatchObject({ exitCode: 0, events: 1 });
       expect(await files.customerIds()).toEqual(ids);
-      const person = await files.client.person<CustomerState>(words.length === 0 ? email : { email });
+      const person = await files.client.person<CustomerState>({ email });
       expect(person?.state?.consents['email-marketing']?.withdrawnAtMs).toBe(Date.parse(AT));
     },
   );
 
-  it('has the plain number as its id, also in a table', async () => {
+  it('has the plain number as its identifier, also in a table', async () => {
     await files.import(csv(gid(3), ''));
-    expect(await files.customerIds()).toContain('3');
+    expect(await files.client.person({ shopify: '3' })).toBeDefined();
   });
 });
 

@@ -1,7 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
+import { run } from '../../support/command-line.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedFiles } from '../imported-files.js';
+import { storeUnmarked } from './earlier-version.js';
 
 const OPAQUE = /^cus_[0-9a-f]{32}$/;
 const [OLD, NEW, PHONE] = ['ria@example.com', 'r.sato@example.org', '+81355500123'];
@@ -54,7 +57,12 @@ async function importAll(all: readonly string[][], ...words: string[]): Promise<
   return printed;
 }
 
-const identifyAll = (...all: string[][]) => importAll(all, '--identify');
+const identifyAll = (...all: string[][]) => importAll(all);
+
+/** Stores the files' events as an earlier release did: under addresses and numbers, and without identifiers. */
+async function storeAll(...all: string[][]): Promise<void> {
+  for (const lines of all) await storeUnmarked(files.client, lines.join('\n'));
+}
 
 async function person(who: Parameters<typeof files.client.person>[0]) {
   const found = await files.client.person<CustomerState>(who);
@@ -71,7 +79,7 @@ async function expectOneCustomer(who: Parameters<typeof person>[0], placed: numb
   expect(await files.state(found.id)).toEqual(found.state);
 }
 
-describe('with --identify, one person is one customer with an opaque id', () => {
+describe('with a ready mapping, one person is one customer with an opaque id', () => {
   const list = customers(`71,Ria,Sato,,${PHONE},1`);
   const byPhone = orders(order(1, '', { phone: '+81 3 5550 0123' }));
 
@@ -111,7 +119,8 @@ describe('with --identify, one person is one customer with an opaque id', () => 
 
   it('if events as JSON name her by her address', async () => {
     const line = (type: string, data: object) => JSON.stringify({ customerId: OLD, type, data });
-    await identifyAll(orders(order(1, OLD)), [line('tagged', { tag: 'vip' })]);
+    await identifyAll(orders(order(1, OLD)));
+    await importAll([[line('tagged', { tag: 'vip' })]], '--identify');
     await expectOneCustomer({ email: OLD }, 1);
     expect((await person({ email: OLD })).state.tags).toEqual(['vip']);
   });
@@ -134,18 +143,17 @@ describe('with --identify, one person is one customer with an opaque id', () => 
     );
     const first = order(1, '', { phone: PHONE });
     const lines = orders(first, ...others, order(2, '', { phone: '03 5550 0123' }));
-    expect(await files.import(lines, '--identify')).toMatchObject({ exitCode: 0 });
+    expect(await files.import(lines)).toMatchObject({ exitCode: 0 });
     expect((await person({ phone: PHONE })).placed).toBe(2);
     expect(await files.customerIds()).toHaveLength(51);
   });
 });
 
-describe('--identify on stored customers', () => {
+describe('an import into the customers of an earlier release', () => {
   it('adopts them, so an old file adds nothing', async () => {
     const all = [customers(`71,Ria,Sato,${OLD},,1`, `72,Ken,Ono,,${PHONE},0`), orders(order(1, OLD))];
-    await importAll(all);
-    for (const lines of all)
-      expect(await files.import(lines, '--identify')).toMatchObject({ exitCode: 0, events: 0 });
+    await storeAll(...all);
+    for (const lines of all) expect(await files.import(lines)).toMatchObject({ exitCode: 0, events: 0 });
     expect(await files.customerIds()).toEqual(['72', OLD]);
     expect((await person({ shopify: '71' })).ids).toEqual([OLD]);
     // Both are guests, whom an account can still join.
@@ -160,7 +168,7 @@ describe('--identify on stored customers', () => {
   });
 
   it('keeps the old address of a customer who is adopted under a new one', async () => {
-    await importAll([orders(order(1, OLD))]);
+    await storeAll(orders(order(1, OLD)));
     await identifyAll(orders(order(1, NEW)));
     for (const email of [OLD, NEW]) expect(await person({ email })).toMatchObject({ ids: [OLD], placed: 1 });
   });
@@ -169,27 +177,24 @@ describe('--identify on stored customers', () => {
     ['an order', orders(order(1, OLD)), orders(order(2, NEW), order(1, NEW))],
     ['a customer number', customers(`71,Ria,Sato,${OLD},,1`), customers(`71,Ria,Sato,${NEW},,1`)],
   ])('links two that %s proves to be one person', async (proof, before, after) => {
-    await importAll([before, orders(order(2, NEW))]);
-    expect((await files.import(after)).exitCode).toBe(4);
+    await storeAll(before, orders(order(2, NEW)));
     expect(await identifyAll(after)).toContain('1 link made');
     expect(await person(OLD)).toMatchObject({ ids: [NEW, OLD], placed: proof === 'an order' ? 2 : 1 });
     expect((await files.state(NEW)).orders.placed).toBe(1);
   });
 
   it('does not link them again after an unlink, and says so', async () => {
-    await importAll([orders(order(1, OLD), order(2, NEW))]);
+    await storeAll(orders(order(1, OLD), order(2, NEW)));
     await identifyAll(orders(order(1, NEW)));
     await files.client.unlink(OLD, NEW);
-    expect((await files.import(orders(order(1, NEW)), '--identify')).printed).toContain(
-      'identifier-unlinked',
-    );
+    expect((await files.import(orders(order(1, NEW)))).printed).toContain('identifier-unlinked');
     expect((await person(OLD)).ids).toEqual([OLD]);
   });
 
   it('stops at an order of two customers with different names, until they are linked', async () => {
-    await importAll([orders(order(1, OLD), order(2, NEW, { name: 'Ken Ono' }))]);
+    await storeAll(orders(order(1, OLD), order(2, NEW, { name: 'Ken Ono' })));
     const moved = orders(order(1, NEW, { name: 'Ken Ono' }));
-    const { exitCode, printed } = await files.import(moved, '--identify');
+    const { exitCode, printed } = await files.import(moved);
     expect([exitCode, printed]).toEqual([4, expect.stringContaining('ringfold link')]);
     await files.client.link(OLD, NEW);
     await identifyAll(moved);
@@ -197,7 +202,7 @@ describe('--identify on stored customers', () => {
   });
 });
 
-describe('--identify keeps apart', () => {
+describe('an import keeps apart', () => {
   it('two accounts of a shop with one email address, and reports it', async () => {
     const printed = await identifyAll(customers(`71,Ria,Sato,${OLD},,0`, `72,Ken,Sato,${OLD},,0`));
     expect(printed).toContain('identifier-shared-identifier');
@@ -227,54 +232,77 @@ describe('--identify keeps apart', () => {
   });
 });
 
-describe.each([[[]], [['--identify']]])('a removed person, in an import with the options %j', (words) => {
+describe('a removed person', () => {
   const history = [customers(`71,Ria,Sato,${OLD},,1`), orders(order(1, OLD))];
   // The removal happens now, so a later order must lie in the future.
   const later = order(2, OLD, { year: 2099 });
 
   beforeEach(async () => {
-    for (const lines of history) await files.import(lines, ...words);
+    for (const lines of history) await files.import(lines);
     await files.client.persons.remove((await files.client.person((await files.customerIds())[0]!))!);
   });
 
   it('stays out, also from another source and with --on-removed restore', async () => {
     const before = await storedEvents();
     for (const lines of [...history, stripeCustomers('cus_A1'), charges(OLD, 1)]) {
-      const { exitCode, events, removedEvents, printed } = await files.import(lines, ...words);
+      const { exitCode, events, removedEvents, printed } = await files.import(lines);
       expect([exitCode, events, removedEvents > 0], printed).toEqual([1, 0, true]);
       expect(printed).toContain('1 record of removed persons dropped');
     }
     const exitCodeWith = async (choice: string) =>
-      (await files.import(history[1]!, '--on-removed', choice, ...words)).exitCode;
+      (await files.import(history[1]!, '--on-removed', choice)).exitCode;
     expect([await exitCodeWith('restore'), await exitCodeWith('skip')]).toEqual([1, 0]);
     expect(await storedEvents()).toBe(before);
   });
 
   it('begins anew with a later payment, which may overtake its order', async () => {
-    expect(await files.import(charges(OLD, 3, 2099), ...words)).toMatchObject({ exitCode: 0 });
-    expect(await files.import(history[1]!, ...words)).toMatchObject({ exitCode: 1, events: 0 });
+    expect(await files.import(charges(OLD, 3, 2099))).toMatchObject({ exitCode: 0 });
+    expect(await files.import(history[1]!)).toMatchObject({ exitCode: 1, events: 0 });
     expect((await person({ email: OLD })).placed).toBe(0);
   });
 
   it('begins anew with a later order, whose payment is then imported', async () => {
     const lines = orders(later, order(1, OLD), order(3, NEW, { name: 'Ken Ono' }));
-    const foreseen = await files.import(lines, '--dry-run', '--on-removed', 'skip', ...words);
+    const foreseen = await files.import(lines, '--dry-run', '--on-removed', 'skip');
     const { events, removedEvents } = foreseen;
-    expect(await files.import(lines, '--on-removed', 'skip', ...words)).toMatchObject({
+    expect(await files.import(lines, '--on-removed', 'skip')).toMatchObject({
       events,
       removedEvents,
     });
     expect((await person({ email: OLD })).placed).toBe(1);
-    expect(await files.import(charges(OLD, 2, 2099), ...words)).toMatchObject({ exitCode: 0 });
-    expect(await files.import(history[0]!, ...words)).toMatchObject({ exitCode: 1, events: 0 });
+    expect(await files.import(charges(OLD, 2, 2099))).toMatchObject({ exitCode: 0 });
+    expect(await files.import(history[0]!)).toMatchObject({ exitCode: 1, events: 0 });
   });
 });
 
-it('--identify does not bring back a customer that plain `remove` has deleted', async () => {
-  await importAll([orders(order(1, OLD))]);
+it('does not bring back a customer with an address as its id that plain `remove` has deleted', async () => {
+  await storeAll(orders(order(1, OLD)));
   await files.client.remove(OLD);
-  expect(await files.import(orders(order(1, OLD)), '--identify')).toMatchObject({ exitCode: 1, events: 0 });
+  expect(await files.import(orders(order(1, OLD)))).toMatchObject({ exitCode: 1, events: 0 });
   expect(await files.client.person({ email: OLD })).toBeUndefined();
-  await files.import(orders(order(1, OLD)), '--identify', '--on-removed', 'restore');
+  await files.import(orders(order(1, OLD)), '--on-removed', 'restore');
   await expectOneCustomer({ email: OLD }, 1);
+});
+
+it.each([
+  [[], OLD],
+  [['--identify'], expect.stringMatching(OPAQUE)],
+])('--customer-id chooses a column of addresses, with the options %j', async (words, id) => {
+  await importAll([orders(order(1, OLD))], '--customer-id', 'Email', ...words);
+  expect(await person({ email: OLD })).toMatchObject({ ids: [id], placed: 1 });
+});
+
+it('a dry run without a node keeps apart whom the import keeps apart', async () => {
+  const junk = 'noemail@example.com';
+  const list = customers(
+    `71,Ria,Sato,${OLD},,0`,
+    `72,Ken,Ono,${OLD},,0`,
+    `,Al,Roy,${junk},,0`,
+    `,Bo,Lee,${junk},,0`,
+  );
+  const connectError = new RingfoldError('UNAVAILABLE', 'nobody listens');
+  const { stdout } = await run(['import', '-', '--dry-run'], { stdin: list.join('\n'), connectError });
+  expect(stdout).toContain('events of 4 customers');
+  await importAll([list]);
+  expect(await files.customerIds()).toHaveLength(4);
 });

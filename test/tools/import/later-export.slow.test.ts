@@ -44,17 +44,17 @@ describe('a later export of a shop', () => {
 
   it('does not bring back a removed customer with a refund of a removed order', async () => {
     await shop.import(exported(90));
-    await shop.client.remove(email);
+    await shop.byAddress.remove(email);
     const refunded = exported(90, { 'Refunded Amount': 10 });
     expect(await shop.import(refunded)).toMatchObject({ exitCode: 1, events: 0 });
-    expect(await shop.client.get(email)).toMatchObject({ status: 'removed' });
+    expect(await shop.byAddress.get(email)).toMatchObject({ status: 'removed' });
     expect(await shop.import(refunded, '--on-removed', 'restore')).toMatchObject({ exitCode: 0 });
     expect(await shop.sums(email)).toMatchObject({ paid: 90, refunded: 10 });
   });
 
   it("adds the refund of a removed order once the provider's payment for it is stored", async () => {
     await shop.import(exported(90));
-    await shop.client.remove(email);
+    await shop.byAddress.remove(email);
     await shop.import(table([stripePayment(email, `ch_${no}`, 90, { Description: `Order #${no}` })]));
     await shop.import(exported(90, { 'Refunded Amount': 90 }));
     expect(await shop.sums(email)).toMatchObject({ orders: 0, paid: 90, refunded: 90 });
@@ -62,7 +62,7 @@ describe('a later export of a shop', () => {
 
   it('keeps the refund of a removed order from a customer who has come back', async () => {
     await shop.import(exported(90));
-    await shop.client.remove(email);
+    await shop.byAddress.remove(email);
     const file = table([
       shopifyOrder(email, no, 90, { 'Refunded Amount': 90 }),
       shopifyOrder(email, no + 5000, 20),
@@ -105,7 +105,7 @@ describe('a later export of a shop', () => {
     await shop.import(table([row(before)]));
     expect(await later()).toMatch(/the store has as placed.*placed EUR 90\.00/);
     const data = { orderId: `${no}`, itemCount: 1, total: { amountMinor: 9000, currency: 'EUR' } };
-    await shop.client.append(email, { type: 'order-cancelled', data });
+    await shop.byAddress.append(email, { type: 'order-cancelled', data });
     expect(await later()).not.toContain('order-stays');
   });
 
@@ -162,7 +162,7 @@ describe('a later export of a shop', () => {
 
   it('adds a refund to a customer who was removed and imported again', async () => {
     await shop.import(exported(90, { 'Refunded Amount': 10 }));
-    await shop.client.remove(email);
+    await shop.byAddress.remove(email);
     await shop.import(exported(90, { 'Refunded Amount': 10 }), '--on-removed', 'restore');
     expect(await shop.import(exported(90, { 'Refunded Amount': 25 }))).toMatchObject({ exitCode: 0 });
     expect(await shop.sums(email)).toMatchObject({ orders: 1, paid: 90, refunded: 25 });
@@ -259,7 +259,7 @@ describe('the items of an order', () => {
   });
 
   it('that are not valid make only a bad line, also for a stored customer', async () => {
-    await shop.client.append(email, { type: 'tagged', data: { tag: 'vip' } });
+    await shop.byAddress.append(email, { type: 'tagged', data: { tag: 'vip' } });
     const file = `${order([{ name: 'Pot' }])}\n${order().replace('A-1', 'A-2')}`;
     expect(await shop.import(file, '--keep-going')).toMatchObject({ exitCode: 1, failed: 1, events: 1 });
   });

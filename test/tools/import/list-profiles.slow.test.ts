@@ -127,13 +127,13 @@ describe.each([
     const email = newEmail();
     const file = list(email, { yes: 'yes', plan: 'pro' });
     await importing(file, ALL, ...dated);
-    await files.client.remove(email);
+    await files.byAddress.remove(email);
     expect(await files.import(list(email, { plan: 'max' }), ALL, ...dated)).toMatchObject({
       exitCode: 1,
       events: 0,
       removedEvents: 2,
     });
-    await files.client.append(email, { type: 'tagged', data: { tag: 'back' } });
+    await files.byAddress.append(email, { type: 'tagged', data: { tag: 'back' } });
     expect(await files.import(file, ALL, ...dated)).toMatchObject({ exitCode: 1, events: 0 });
     await importing(file, ALL, '--on-removed=restore', ...dated);
     expect([await profileOf(email), await hasConsent(email)]).toEqual([
@@ -156,12 +156,12 @@ describe.each([
     await importing(file, ...words);
     expect(await traitsOf(email)).toEqual({ plan: 'pro' });
     const events = [];
-    for await (const event of files.client.read(email)) events.push(event);
+    for await (const event of files.byAddress.read(email)) events.push(event);
     expect(events.find(({ type }) => type === 'consent-given')).toMatchObject({
       imported: true,
       data: { source: 'fair' },
     });
-    await files.client.remove(email);
+    await files.byAddress.remove(email);
     expect(await files.import(file, ...words)).toMatchObject({ exitCode: 1, events: 0 });
   });
 
@@ -187,7 +187,7 @@ describe('--traits', () => {
       exitCode: 2,
       printed: expect.stringMatching(message),
     });
-    expect((await files.client.get('no@lists.test')).status).toBe('not_found');
+    expect((await files.byAddress.get('no@lists.test')).status).toBe('not_found');
   });
 
   it('reads a workbook', async () => {
@@ -202,7 +202,7 @@ describe('--traits', () => {
   it('changes and deletes only what its undated list has set', async () => {
     const email = newEmail();
     await importing(list(email, { a: '1', b: '1', c: '1', d: '1' }), ALL);
-    await files.client.append(email, { type: 'traits-changed', data: { traits: { c: 9, d: 9 } } });
+    await files.byAddress.append(email, { type: 'traits-changed', data: { traits: { c: 9, d: 9 } } });
     const newer = list(email, { a: 'two', b: '', c: '2', d: '' });
     expect(await importing(newer, ALL, '--on-change=skip')).toMatchObject({ events: 0, changedEvents: 1 });
     expect((await importing(newer, ALL)).remarks).toEqual({ 'stored-value-stands': 1 });
@@ -294,7 +294,7 @@ describe('--as-of', () => {
   it('lets an undated no end a consent that a dated yes has only repeated', async () => {
     const email = newEmail();
     await files.import(list(email), asOf(1));
-    await files.client.append(email, {
+    await files.byAddress.append(email, {
       type: 'consent-given',
       data: { purpose: 'email-marketing' },
       occurredAt: day(2),
@@ -306,7 +306,11 @@ describe('--as-of', () => {
 
   it('stores only the withdrawals of a bad row', async () => {
     const file = list('nia@@lists.test', { yes: 'yes', 'Accepts SMS Marketing': 'no' });
-    expect(await files.import(file, asOf(1))).toMatchObject({ exitCode: 2, failed: 1, events: 1 });
+    expect(await files.import(file, asOf(1), '--customer-id=Email')).toMatchObject({
+      exitCode: 2,
+      failed: 1,
+      events: 1,
+    });
     expect(Object.keys((await files.state('nia@@lists.test')).consents)).toEqual(['sms-marketing']);
   });
 
@@ -344,7 +348,7 @@ describe('--as-of', () => {
   it('keeps a removed person out', async () => {
     const email = newEmail();
     await importing(list(email), asOf(1), '--identify');
-    await files.client.persons.remove((await files.client.person({ email }))!);
+    await files.client.persons.remove((await files.byAddress.person({ email }))!);
     expect(
       await files.import(list(email), `--as-of=${new Date().toISOString()}`, '--identify'),
     ).toMatchObject({ exitCode: 1, events: 0 });

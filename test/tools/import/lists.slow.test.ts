@@ -39,7 +39,7 @@ beforeAll(async () => {
 });
 afterAll(() => files.close());
 
-const append = (email: string, event: NewEvent) => files.client.append(email, event);
+const append = (email: string, event: NewEvent) => files.byAddress.append(email, event);
 
 async function hasConsent(email: string): Promise<boolean> {
   const consent = (await files.state(email)).consents['email-marketing'];
@@ -138,7 +138,7 @@ describe('a newer export of a list', () => {
       const { exitCode } = await run(words, { stdin: list(email).join('\n'), connect: () => client });
       expect(exitCode).toBe(0);
       expect((await files.state(email)).profile).toMatchObject({ name: 'Nia Okafor', email });
-      const registrations = (await collect(files.client.read(email))).filter(
+      const registrations = (await collect(files.byAddress.read(email))).filter(
         ({ type }) => type === 'registered',
       );
       expect(registrations.map(({ metadata }) => metadata?.source)).toEqual(['hubspot', 'shopify']);
@@ -147,7 +147,7 @@ describe('a newer export of a list', () => {
 
   it('does not bring back a removed customer, even with a new tag', async () => {
     await importing(list('f@lists.test'));
-    await files.client.remove('f@lists.test');
+    await files.byAddress.remove('f@lists.test');
     const newer = list('f@lists.test', { tags: 'gold' });
     expect(await files.import(newer)).toMatchObject({ exitCode: 1, events: 0, removedEvents: 3 });
     await importing(newer, '--on-removed', 'restore');
@@ -157,7 +157,7 @@ describe('a newer export of a list', () => {
   it('continues from the events of the first release, and mends an overridden withdrawal', async () => {
     const ids = new AppendIds('');
     const old = (email: string, key: string, type: string, data: object) =>
-      files.client.append(
+      files.byAddress.append(
         email,
         { type, data, metadata: { source: 'shopify' } },
         { appendId: ids.ofKey('customer', key) },
@@ -201,7 +201,7 @@ describe('a newer export of a list', () => {
   it('replaces a name that an earlier version has corrected from the same list', async () => {
     const email = 'corrected-name@example.com';
     const registered = (name: string) => ({ type: 'registered', data: { name, email } });
-    await files.client.append(
+    await files.byAddress.append(
       email,
       { ...registered('Nia Okafor'), metadata: { source: 'shopify' } },
       { appendId: new AppendIds('').ofKey('customer', 'customer') },
@@ -227,9 +227,9 @@ describe('a row without a date', () => {
 
   it.each(['before', 'after'])('is older than dated events that are stored %s it', async (when) => {
     const email = `${when}@lists.test`;
-    if (when === 'before') await files.client.append(email, [withdrawal, order]);
+    if (when === 'before') await files.byAddress.append(email, [withdrawal, order]);
     await importing(list(email));
-    if (when === 'after') await files.client.append(email, [withdrawal, order]);
+    if (when === 'after') await files.byAddress.append(email, [withdrawal, order]);
     const { registeredAtMs, orders } = await files.state(email);
     expect(registeredAtMs).toBeLessThan(orders.firstAtMs!);
     expect(await hasConsent(email)).toBe(false);
@@ -253,8 +253,9 @@ describe('a row without a date', () => {
   it('is not shown as of 1970', async () => {
     const email = 'no.date@l.test';
     await importing(list(email));
+    const id = await files.idOf(email);
     const at = (command: string) =>
-      run([command, email], { client: connect({ address }) as unknown as FakeClient });
+      run([command, id], { client: connect({ address }) as unknown as FakeClient });
     const { stdout } = await at('events');
     expect(stdout).toMatch(/date unknown +registered/);
     expect(stdout).not.toContain('1970');

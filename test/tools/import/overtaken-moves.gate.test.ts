@@ -34,7 +34,7 @@ async function importOvertaken(stdin: string, beforeWrite: (place: number) => un
 }
 
 const addNotes = (customerId: string, count: number) =>
-  shop.client.append(customerId, new Array(count).fill(NOTE));
+  shop.byAddress.append(customerId, new Array(count).fill(NOTE));
 
 it.for(['former', 'new'] as const)(
   'all parts of the order move, however many events the %s buyer gets',
@@ -45,7 +45,7 @@ it.for(['former', 'new'] as const)(
       await shop.import(orderOf(buyers.former), '--as-of', EARLIER);
       // Only the store has the refund, so the file cannot bring it back.
       const refund = { orderId: `#${count}`, amount: { amountMinor: 1000, currency: 'EUR' } };
-      await shop.client.append(buyers.former, { type: 'payment-refunded', data: refund });
+      await shop.byAddress.append(buyers.former, { type: 'payment-refunded', data: refund });
       await importOvertaken(orderOf(buyers.new), (place) => place === 0 && addNotes(buyers[which], count));
       expect([await shop.sums(buyers.former), await shop.sums(buyers.new)], `${count} events`).toMatchObject([
         NOTHING,
@@ -84,7 +84,7 @@ it("a refund stays with the former buyer if a filter drops the new buyer's copy,
   const orderOf = (email: string) => table([shopifyOrder(email, 1, 50)]);
   await shop.import(orderOf(ANA), '--as-of', EARLIER);
   const refund = { orderId: '#1', amount: { amountMinor: 1000, currency: 'EUR' } };
-  await shop.client.append(ANA, { type: 'payment-refunded', data: refund });
+  await shop.byAddress.append(ANA, { type: 'payment-refunded', data: refund });
   dropsRefunds = true;
   for (const attempt of ['first', 'second']) {
     const { exitCode, output } = await shop.import(orderOf(BEN), '--as-of', LATER, '--on-change', 'correct');

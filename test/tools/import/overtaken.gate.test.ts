@@ -11,11 +11,11 @@ let shop: ImportedShop;
 
 beforeEach(async () => {
   shop = new ImportedShop(await startRealNode({ partitions: 2 }));
-  await shop.import(table([shopifyOrder(ANA, 1, 10)]));
+  await shop.import(table([shopifyOrder(ANA, 1, 10)]), '--customer-id', 'Email');
 });
 afterEach(() => shop.close());
 
-const removePerson = async () => shop.client.persons.remove((await shop.client.person(ANA))!);
+const removePerson = async () => shop.client.persons.remove((await shop.byAddress.person(ANA))!);
 const note = (customerId: string) =>
   JSON.stringify({ customerId, type: 'note-added', data: { text: 'hello' } });
 
@@ -40,7 +40,6 @@ async function importOvertaken(remove: () => Promise<unknown>, stdin: string, ..
 
 it.each([
   ['orders', ORDERS, [], 3],
-  ['orders with --identify', ORDERS, ['--identify'], 3],
   ['orders with --on-removed restore', ORDERS, ['--on-removed', 'restore'], 3],
   ['plain lines', `${note(ANA)}\n${note(BEN)}`, [], 1],
 ])('drops the %s of a removed person', async (_, file, words, events) => {
@@ -49,12 +48,12 @@ it.each([
     removedEvents: events,
     failed: 0,
   });
-  expect(await shop.client.person(ANA)).toBeUndefined();
+  expect(await shop.byAddress.person(ANA)).toBeUndefined();
 });
 
 it("drops the events and values in another cluster's export", async () => {
   const other = new ImportedShop(await startRealNode({ partitions: 1 }));
-  await other.import(ORDERS);
+  await other.import(ORDERS, '--customer-id', 'Email');
   await other.client.values.put(ANA, 'points', 1);
   const { stdout } = await runAt(other.node, ['export']);
   await other.close();
@@ -63,21 +62,21 @@ it("drops the events and values in another cluster's export", async () => {
     removedEvents: 3,
     failed: 0,
   });
-  expect(await shop.client.person(ANA)).toBeUndefined();
+  expect(await shop.byAddress.person(ANA)).toBeUndefined();
   expect(await shop.client.values.get(ANA, 'points')).toBeUndefined();
 });
 
 it('stores the lines of a customer that plain `remove` has deleted', async () => {
-  await importOvertaken(() => shop.client.remove(ANA), note(ANA));
+  await importOvertaken(() => shop.byAddress.remove(ANA), note(ANA));
   expect(await shop.events(ANA)).toMatchObject([{ type: 'note-added' }]);
 });
 
-it('gives a customer its email address again if a removal has freed it since `--identify`', async () => {
+it('gives a customer its email address again if a removal has freed it since its lookup', async () => {
   const removeCustomer = async () =>
-    shop.client.remove((await shop.client.identify({ email: BEN })).customerId);
+    shop.byAddress.remove((await shop.client.identify({ email: BEN })).customerId);
   const file = table([shopifyOrder(BEN, 3, 30)]);
-  expect(await importOvertaken(removeCustomer, file, '--identify')).toMatchObject({ events: 3, failed: 0 });
-  expect(await shop.client.person({ email: BEN })).toMatchObject({
+  expect(await importOvertaken(removeCustomer, file)).toMatchObject({ events: 3, failed: 0 });
+  expect(await shop.byAddress.person({ email: BEN })).toMatchObject({
     state: { orders: { placed: 1 } },
     customers: [{ kind: 'guest' }],
   });

@@ -1,10 +1,16 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { startRealNode } from '../../support/real-node.js';
+import type { RunningNode } from '../../../src/embedded.js';
+import { runAt, startRealNode } from '../../support/real-node.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { ImportedFiles } from '../imported-files.js';
 
+let node: RunningNode;
 let files: ImportedFiles;
 beforeAll(async () => {
-  files = new ImportedFiles(await startRealNode({ partitions: 2 }));
+  node = await startRealNode({ partitions: 2 });
+  files = new ImportedFiles(node);
 });
 afterAll(() => files.close());
 
@@ -30,26 +36,22 @@ it.each([
   const first = await files.import(file, ...words);
   let paymentCount = 0;
   for (const id of await files.customerIds())
-    for await (const { type, metadata } of files.client.read(id))
+    for await (const { type, metadata } of files.byAddress.read(id))
       if (type === 'payment-received' && String(metadata.paymentReference).includes(charge)) paymentCount++;
   expect(paymentCount).toBe(1);
   expect(first).toMatchObject({ exitCode: 0, printed: expect.stringContaining('charge-of-two-payers') });
   expect(await files.import(file, ...words)).toMatchObject({ exitCode: 0, events: 0 });
 });
 
-it("keeps a removed person's customer number out, and warns of an unknown one", async () => {
+it("keeps a removed person's customer number out", async () => {
   const list = (number: number, email = '') => [
     'Customer ID,Email,Accepts Email Marketing',
     `${number},${email},yes`,
   ];
   await files.import(list(7001, 'gone@part.test'));
-  expect((await files.import(list(7001))).printed).not.toContain('number-not-checked');
-  await files.client.persons.remove((await files.client.person('gone@part.test'))!);
-  await files.import(list(7001));
-  expect(await files.client.person('7001')).toBeUndefined();
-  for (const mode of [['--dry-run'], []])
-    expect((await files.import(list(7002), ...mode)).printed).toContain('number-not-checked');
-  expect((await files.import(list(7002))).printed).not.toContain('number-not-checked');
+  await files.client.persons.remove((await files.byAddress.person({ email: 'gone@part.test' }))!);
+  expect(await files.import(list(7001))).toMatchObject({ events: 0 });
+  expect(await files.byAddress.person({ shopify: '7001' })).toBeUndefined();
 });
 
 it.each([
@@ -60,7 +62,7 @@ it.each([
   const printedFor = async (value: string) =>
     (await files.import([`Email,Accepts Email Marketing,${column}`, `${email},no,${value}`])).printed;
   for (const value of ['111', '222', '333']) expect(await printedFor(value)).not.toContain('redact');
-  await files.client.redact(email, 0n, field, { with: replacement });
+  await files.byAddress.redact(email, 0n, field, { with: replacement });
   expect(await printedFor('333')).not.toContain('redact');
   expect(await printedFor('111')).toContain('may-undo-redaction');
 });
@@ -79,7 +81,7 @@ describe.each(['dated', 'undated'])('a row of a list, %s', (kind) => {
 
   it('deletes values with empty cells, but not with missing ones', async () => {
     expect((await importRow(cells, 0)).printed).not.toContain('short-row');
-    for (const count of [3, 7, 10])
+    for (const count of [1, 3, 7, 10])
       expect(await importRow(cells.slice(0, count), count)).toMatchObject({
         exitCode: 0,
         events: 0,
@@ -87,5 +89,33 @@ describe.each(['dated', 'undated'])('a row of a list, %s', (kind) => {
       });
     await importRow([...cells].fill('', 4), 11);
     expect(JSON.stringify((await files.state(email)).profile)).not.toMatch(/Ulm|"111"|"pro"/);
+  });
+});
+
+describe('a file with short rows', () => {
+  it("changes no consent by a mapping's condition that an empty cell meets", async () => {
+    const answer = (type: string, is: object) => ({
+      type,
+      key: type,
+      when: [{ column: 'Blocked', ...is }],
+      data: { purpose: { value: 'email-marketing' } },
+    });
+    const events = [answer('consent-given', { given: false }), answer('consent-withdrawn', { given: true })];
+    const mapping = join(await temporaryDirectory(), 'blocked.json');
+    await writeFile(mapping, JSON.stringify({ customerId: 'Id', events }));
+    await files.import(['Id,Blocked', 'whole,', 'short'], '--mapping', mapping);
+    expect((await files.state('whole')).consents).toHaveProperty('email-marketing');
+    expect(await files.byAddress.get('short')).toMatchObject({ status: 'not_found' });
+  });
+
+  it('refuses the last one if it has no line end', async () => {
+    const importing = (lastRow: string) =>
+      runAt(node, ['import', '-'], { stdin: `Customer ID,Email,Accepts Email Marketing\n${lastRow}` });
+    expect(await importing('7003,kim@part.test,yes')).toMatchObject({ exitCode: 0 });
+    expect(await importing('7003,kim@part.t')).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(/line 2.*cut\s+off/s),
+    });
+    expect((await files.state('kim@part.test')).profile.email).toBe('kim@part.test');
   });
 });

@@ -199,7 +199,7 @@ describe('a charge', () => {
       table([stripePayment(other, `ch_${no}`, 55, { 'Amount Refunded': 5 })]),
     ];
     expect(await importAll(files)).toMatchObject({ paid: 55, refunded: 5 });
-    expect(await shop.client.get(other)).toMatchObject({ status: 'not_found' });
+    expect(await shop.byAddress.get(other)).toMatchObject({ status: 'not_found' });
   });
 
   it('reaches the buyer after an import that ended when it had only taken it from the payer', async () => {
@@ -208,18 +208,19 @@ describe('a charge', () => {
     await shop.import(
       table([stripePayment(payer, `ch_${no}`, 55, { Description: `#${no}`, 'Amount Refunded': 5 })]),
     );
+    const payerId = await shop.idOf(payer);
     const client = connect({ address: shop.node.address });
     const appendMany = client.appendMany.bind(client);
     // Earlier releases sent both halves of a move at once, so a kill could leave only the payer's.
     const lost = { ok: true, firstRevision: 0n, lastRevision: 0n, repeated: false } as AppendOutcome;
     client.appendMany = async (items, options) => {
-      const ofPayer = items.filter(({ customerId }) => customerId === payer);
+      const ofPayer = items.filter(({ customerId }) => customerId === payerId);
       const outcomes = await appendMany(ofPayer, options);
       return items.map((item) => outcomes[ofPayer.indexOf(item)] ?? lost);
     };
     await run(['import', '-'], { stdin: orders, client: client as unknown as FakeClient });
     expect(await shop.sums(payer)).toMatchObject({ paid: 0, refunded: 0 });
-    expect(await shop.client.get(email)).toMatchObject({ status: 'not_found' });
+    expect(await shop.byAddress.get(email)).toMatchObject({ status: 'not_found' });
     expect(await importAll([orders])).toMatchObject({ paid: 55, refunded: 5 });
   });
 
@@ -271,6 +272,7 @@ describe('a charge', () => {
   it('is stored with only its own metadata if no other payment is like it', async () => {
     await shop.import(table([stripePayment(email, `ch_${no}`, 55)]));
     expect((await shop.events(email)).map(({ metadata }) => metadata)).toEqual([
+      { source: 'stripe' },
       { source: 'stripe', paymentReference: `ch_${no}` },
     ]);
   });
@@ -316,13 +318,21 @@ describe('a payment of a shop', () => {
 
   it('is not imported if a program has appended it already', async () => {
     const data = { orderId: `#${no}`, amount: { amountMinor: 5500, currency: 'EUR' } };
-    await shop.client.append(email, { type: 'payment-received', data, occurredAt: '2024-10-01T12:00:07Z' });
+    await shop.byAddress.append(email, {
+      type: 'payment-received',
+      data,
+      occurredAt: '2024-10-01T12:00:07Z',
+    });
     expect(await importAll([table([shopifyOrder(email, no, 55)])])).toMatchObject({ paid: 55 });
   });
 
   it("is added to a program's payment of an earlier year whose order has the same number", async () => {
     const data = { orderId: `#${no}`, amount: euros(20) };
-    await shop.client.append(email, { type: 'payment-received', data, occurredAt: '2021-03-01T12:00:00Z' });
+    await shop.byAddress.append(email, {
+      type: 'payment-received',
+      data,
+      occurredAt: '2021-03-01T12:00:00Z',
+    });
     expect(await importAll([table([shopifyOrder(email, no, 55)])])).toMatchObject({ paid: 75 });
   });
 
@@ -332,13 +342,13 @@ describe('a payment of a shop', () => {
       table([stripePayment(email, `ch_${no}_1`, 55, { Description: `Order ${no}` })]),
     ];
     await importAll(files);
-    await shop.client.remove(email);
+    await shop.byAddress.remove(email);
     expect(await shop.import(files[1]!)).toMatchObject({ exitCode: 1, removedEvents: 1 });
     expect(await importAll(files.toReversed(), '--on-removed', 'restore')).toMatchObject({ paid: 55 });
   });
 
   it('is added to a correction that a program has appended', async () => {
-    await shop.client.append(email, { type: 'payment-corrected', data: { amount: euros(3) } });
+    await shop.byAddress.append(email, { type: 'payment-corrected', data: { amount: euros(3) } });
     expect(await importAll([table([shopifyOrder(email, no, 55)])])).toMatchObject({ paid: 58 });
   });
 });
@@ -361,7 +371,11 @@ describe('a charge that moves from its payer to the buyer', () => {
   it('leaves behind a payment that a program has appended', async () => {
     await shop.import(charge(0));
     const data = { orderId: `#${no}`, amount: euros(55) };
-    await shop.client.append(payer(), { type: 'payment-received', data, occurredAt: '2024-10-01T12:00:07Z' });
+    await shop.byAddress.append(payer(), {
+      type: 'payment-received',
+      data,
+      occurredAt: '2024-10-01T12:00:07Z',
+    });
     expect(await importAll([table([order()])])).toMatchObject({ paid: 55 });
     expect(await shop.sums(payer())).toMatchObject({ paid: 55 });
   });

@@ -31,9 +31,12 @@ async function importAll(all: readonly string[][], ...words: string[]): Promise<
   }
 }
 
+/** Names each customer by its current email address, or else by its name. */
 async function ordersByCustomer(): Promise<Record<string, number>> {
-  const entries = (await files.customerIds()).map(async (id) => [id, (await files.state(id)).orders.placed]);
-  return Object.fromEntries(await Promise.all(entries));
+  const states = await Promise.all((await files.customerIds()).map((id) => files.state(id)));
+  const counts = states.map(({ profile, orders }) => [profile.email ?? profile.name, orders.placed]);
+  expect(new Set(counts.map(([name]) => name)).size).toBe(states.length);
+  return Object.fromEntries(counts);
 }
 
 describe('a person with only a phone number', () => {
@@ -76,41 +79,39 @@ describe('a person with only a phone number', () => {
       JSON.stringify({ ...json, total_price: '5.00', customer: { id: 71, phone: '+81355500123' } }),
     ];
     await importAll([api, byPhone]);
-    expect(await ordersByCustomer()).toEqual({ 71: 2 });
+    expect(await ordersByCustomer()).toEqual({ 'Ria Sato': 2 });
   });
 
   it('shares it with a relative: the import keeps them apart, and the list finds each', async () => {
     const both = [...byPhone, order(2, '', { phone: '+81 3 5550 0123', name: 'Ken Sato' })];
     expect((await files.import(both)).printed).toContain('perhaps-one-person');
     await importAll([[...list, '72,Ken,Sato,,+81355500123,1']]);
-    expect(await files.customerIds()).toEqual(['+81 3 5550 0123', expect.stringMatching(/^cus_/)]);
-    expect(Object.values(await ordersByCustomer())).toEqual([1, 1]);
+    expect(await ordersByCustomer()).toEqual({ 'Ria Sato': 1, 'Ken Sato': 1 });
   });
 
-  it('is reported if an earlier version has stored two customers', async () => {
+  it('is linked if an earlier version has stored two customers', async () => {
     const profile = { name: 'Ria Sato', phone: '+81355500123' };
     await files.client.append('71', { type: 'registered', data: profile });
     await files.client.append('+81 3 5550 0123', { type: 'name-changed', data: { name: profile.name } });
-    expect((await files.import(byPhone)).printed).toContain('stored-twice');
-    await files.client.append('+81 3 5550 0123', { type: 'merged-into', data: { customerId: '71' } });
-    expect((await files.import(byPhone)).printed).not.toContain('stored-twice');
+    await importAll([byPhone]);
+    expect((await files.client.person('71'))?.customers).toHaveLength(2);
   });
 
   it('is not joined with somebody else who has that number', async () => {
     await importAll([customers('71,Ken,Sato,,+81355500123,1')]);
     const { exitCode, printed } = await files.import(byPhone);
-    expect([exitCode, await ordersByCustomer()]).toEqual([0, { 71: 0, '+81 3 5550 0123': 1 }]);
+    expect([exitCode, await ordersByCustomer()]).toEqual([0, { 'Ken Sato': 0, 'Ria Sato': 1 }]);
     expect(printed).toContain('perhaps-one-person');
   });
 
   it('stays apart from another customer number of the same list', async () => {
     await importAll([customers('71,Ria,Sato,,+81355500123,1', '72,Ria,Sato,,+81355500123,1')]);
-    expect(await files.customerIds()).toEqual(['71', '72']);
+    expect(await files.customerIds()).toHaveLength(2);
   });
 
   it('stays apart from a namesake whose number has another country code', async () => {
     await importAll([list, orders(order(1, '', { phone: '+1355500123' }))]);
-    expect(await files.customerIds()).toEqual(['+1355500123', '71']);
+    expect(await files.customerIds()).toHaveLength(2);
   });
 });
 
@@ -135,12 +136,12 @@ describe('a person with only a customer number', () => {
   it('stays apart from that number of another source', async () => {
     await importAll([deals], '--source', 'north');
     await importAll([contacts], '--source', 'south');
-    expect(await files.customerIds()).toEqual(['51', 'ria@p.test']);
+    expect(await files.customerIds()).toHaveLength(2);
   });
 });
 
 describe('a changed email address', () => {
-  it('that an earlier version took for a second customer is reported, with a remedy that works', async () => {
+  it('that an earlier version took for a second customer is linked to the first', async () => {
     const metadata = { source: 'shopify', customerNumber: '71' };
     for (const email of ['old@p.test', 'new@p.test']) {
       const registered = { type: 'registered', data: { name: 'Ria Sato', email }, metadata };
@@ -149,12 +150,8 @@ describe('a changed email address', () => {
       });
     }
     const list = customers('71,Ria,Sato,new@p.test,,0');
-    expect((await files.import(list)).printed).toContain('stored-twice');
-    await files.client.remove('new@p.test');
-    expect(await files.import(list)).toMatchObject({ exitCode: 1, events: 0 });
-    await importAll([list], '--on-removed', 'restore');
-    await importAll([list, orders(order(1, 'new@p.test'))]);
-    expect(await ordersByCustomer()).toEqual({ 'old@p.test': 1 });
+    await importAll([list]);
+    expect((await files.client.person('old@p.test'))?.customers).toHaveLength(2);
   });
 
   it('is recognised by a stored order, for newer orders too', async () => {
@@ -164,15 +161,14 @@ describe('a changed email address', () => {
       orders(order(3, 'new@p.test')),
       customers('71,Ria,Sato,new@p.test,,3'),
     ]);
-    expect(await ordersByCustomer()).toEqual({ 'old@p.test': 3 });
-    expect((await files.state('old@p.test')).profile.email).toBe('new@p.test');
+    expect(await ordersByCustomer()).toEqual({ 'new@p.test': 3 });
   });
 
   it('is recognised in one file that joins two exports', async () => {
     await importAll([
       orders(order(1, 'old@p.test'), order(2, 'ken@p.test', { name: 'Ken Ono' }), order(1, 'new@p.test')),
     ]);
-    expect(await ordersByCustomer()).toEqual({ 'old@p.test': 1, 'ken@p.test': 1 });
+    expect(await ordersByCustomer()).toEqual({ 'new@p.test': 1, 'ken@p.test': 1 });
   });
 
   it('is recognised by the customer number', async () => {
@@ -181,32 +177,14 @@ describe('a changed email address', () => {
       customers('71,Ria,Mori,new@p.test,,0'),
       orders(order(1, 'new@p.test')),
     ]);
-    expect(await ordersByCustomer()).toEqual({ 'old@p.test': 1 });
+    expect(await ordersByCustomer()).toEqual({ 'new@p.test': 1 });
   });
 
-  it('is reported if another person of the list takes the old one', async () => {
+  it('stays apart from another person of the list who takes the old one', async () => {
     await importAll([customers('71,Ria,Sato,old@p.test,,0')]);
     const later = customers('71,Ria,Sato,new@p.test,,0', '72,Ken,Ono,old@p.test,,0');
-    expect((await files.import(later)).printed).toContain('address-taken-over');
-    expect(await files.customerIds()).toHaveLength(2);
-  });
-
-  it('is not suspected if two accounts have one address at the same time, which is reported', async () => {
-    const both = customers('71,Ria,Sato,old@p.test,,0', '72,Ken,Ono,old@p.test,,0');
-    expect((await files.import(both)).printed).toContain('shared-id');
-  });
-
-  it('stops the import if both customers exist, until one is merged into the other', async () => {
-    await importAll([orders(order(1, 'old@p.test'), order(2, 'new@p.test'))]);
-    const moved = orders(order(1, 'new@p.test'));
-    expect(await files.import(moved, '--dry-run')).toMatchObject({ exitCode: 4 });
-    expect(await files.import(moved)).toMatchObject({
-      exitCode: 4,
-      printed: expect.stringContaining('ringfold link'),
-    });
-    await files.client.append('new@p.test', { type: 'merged-into', data: { customerId: 'old@p.test' } });
-    await importAll([moved]);
-    expect(await ordersByCustomer()).toEqual({ 'new@p.test': 1, 'old@p.test': 1 });
+    await importAll([later]);
+    expect(await ordersByCustomer()).toEqual({ 'new@p.test': 0, 'old@p.test': 0 });
   });
 
   it('stops the import if the order has another name too', async () => {
@@ -232,7 +210,7 @@ describe('a changed email address', () => {
   it('is found among more stored orders than one file has', async () => {
     const many = Array.from({ length: 300 }, (_, at) => order(1, `${at}@p.test`).replace('#1', `#1${at}`));
     await importAll([orders(...many, order(9, 'old@p.test')), orders(order(9, 'new@p.test'))]);
-    expect(await files.client.get('new@p.test')).toMatchObject({ status: 'not_found' });
+    expect(await files.customerIds()).toHaveLength(301);
   });
 
   it('is recognised by the customer number of a stored charge', async () => {
@@ -241,12 +219,12 @@ describe('a changed email address', () => {
       `${id},2024-01-01 09:30:15,10.00,eur,Paid,cus_7,${email}`,
     ];
     await importAll([charge('ch_1', 'old@p.test'), charge('ch_2', 'new@p.test')]);
-    expect(await files.customerIds()).toEqual(['old@p.test']);
+    expect(await files.customerIds()).toHaveLength(1);
   });
 
   it('is recognised by the total of an order that has no time', async () => {
     await importAll([orders(order(1, 'old@p.test')), orders('#1,new@p.test,Ria Sato,,,pending,EUR,10.00,1')]);
-    expect(await ordersByCustomer()).toEqual({ 'old@p.test': 1 });
+    expect(Object.values(await ordersByCustomer())).toEqual([1]);
   });
 
   it('is not suspected in an equal order from another kind of shop', async () => {
@@ -260,36 +238,31 @@ describe('a changed email address', () => {
     expect(await ordersByCustomer()).toEqual({ 'a@p.test': 1, 'b@p.test': 1 });
   });
 
-  it('is reported without a stop if an earlier version has stored the order for both addresses', async () => {
+  it('is linked without a stop if an earlier version has stored the order for both addresses', async () => {
     for (const email of ['old@p.test', 'new@p.test'])
       await storeUnmarked(files.client, orders(order(1, email)).join('\n'));
     expect(await files.import(orders(order(1, 'new@p.test')))).toMatchObject({
       exitCode: 0,
       events: 0,
-      printed: expect.stringContaining('stored-twice'),
+      printed: expect.stringContaining('1 link made'),
     });
   });
 
   it('in a list goes to the customer that remains after a merge', async () => {
-    await importAll([customers('71,Ria,Sato,old@p.test,,0')]);
+    await storeUnmarked(files.client, customers('71,Ria,Sato,old@p.test,,0').join('\n'));
     await files.client.append('new@p.test', { type: 'merged-into', data: { customerId: 'old@p.test' } });
     await importAll([customers('71,Ria,Sato,new@p.test,,0')]);
     expect((await files.state('old@p.test')).profile.email).toBe('new@p.test');
   });
 
-  it.each([[[]], [['--identify']]])(
-    'that nothing proves keeps later lines from being stored, with the options %j',
-    async (words) => {
-      await files.import(orders(order(1, 'till@p.test', { name: 'Walk In' })));
-      expect(
-        await files.import(orders(order(1, 'new@p.test'), order(2, 'ken@p.test')), ...words),
-      ).toMatchObject({
-        exitCode: 4,
-        printed: expect.stringContaining('nothing shows that they are one person'),
-      });
-      expect(await files.customerIds()).toEqual(['till@p.test']);
-    },
-  );
+  it('that nothing proves keeps later lines from being stored', async () => {
+    await files.import(orders(order(1, 'till@p.test', { name: 'Walk In' })));
+    expect(await files.import(orders(order(1, 'new@p.test'), order(2, 'ken@p.test')))).toMatchObject({
+      exitCode: 4,
+      printed: expect.stringContaining('nothing shows that they are one person'),
+    });
+    expect(await ordersByCustomer()).toEqual({ 'till@p.test': 1 });
+  });
 });
 
 describe('--customer-id "Customer ID"', () => {
@@ -299,6 +272,7 @@ describe('--customer-id "Customer ID"', () => {
       orders(order(1, 'ria@p.test'), order(2, 'guest@p.test')),
     ];
     await importAll(all, '--customer-id', 'Customer ID');
-    expect(await ordersByCustomer()).toEqual({ 71: 1, 'guest@p.test': 1 });
+    expect(await ordersByCustomer()).toEqual({ 'ria@p.test': 1, 'guest@p.test': 1 });
+    expect(await files.customerIds()).toEqual(['71', expect.stringMatching(/^cus_/)]);
   });
 });

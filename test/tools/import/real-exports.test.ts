@@ -62,10 +62,10 @@ describe('an id that lost its digits in a spreadsheet', () => {
   const customers = 'Customer ID,Email,Total Orders,Phone,Default Address Phone';
 
   it.each([
-    [[orders, `${order},202 555 0142,1.20256E+10`], '202 555 0142', 'phone'],
+    [[orders, `${order},202 555 0142,1.20256E+10`], '2025550142', 'phone'],
     [[customers, "8.00123E+12,,1,'+12025550143,"], '+12025550143', 'customerNumber'],
-    [[customers, '"8,00123E+12",,1,1.20256E+10,202 555 0144'], '202 555 0144', 'phone'],
-    [[customers, '#REF!,,1,202 555 0145,'], '202 555 0145', 'customerNumber'],
+    [[customers, '"8,00123E+12",,1,1.20256E+10,202 555 0144'], '2025550144', 'phone'],
+    [[customers, '#REF!,,1,202 555 0145,'], '2025550145', 'customerNumber'],
   ])('yields to the intact number of another column: %j', async (lines, customerId, field) => {
     const { exitCode, printed, log } = await importing(lines);
     expect([exitCode, ...new Set(log.map((event) => event.customerId))]).toEqual([0, customerId]);

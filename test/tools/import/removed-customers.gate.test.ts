@@ -1,6 +1,7 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { Identifiers } from '../../../src/client/people-types.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
-import { ImportedShop } from '../../support/shop-exports.js';
+import { ImportedShop, shopifyOrder, table } from '../../support/shop-exports.js';
 
 let shop: ImportedShop;
 beforeEach(async () => {
@@ -40,10 +41,50 @@ it("counts a removed customer's exported events as removed, until they are resto
   expect(await shop.events('ben')).toMatchObject([{ type: 'tagged' }]);
 });
 
-it('does not give a new id with --identify to a removed person whose id was a customer number', async () => {
+it('does not give a new id to a removed person whose id was a customer number', async () => {
   const list =
     'Customer ID,First Name,Last Name,Email,Phone,Total Orders,Multipass Identifier\n71,Ria,Sato,,,1\n';
-  await shop.import(list);
+  await shop.import(list, '--customer-id', 'Customer ID');
   await shop.client.persons.remove((await shop.client.person('71'))!);
-  expect(await shop.import(list, '--identify')).toMatchObject({ events: 0, removedEvents: 1 });
+  expect(await shop.import(list)).toMatchObject({ events: 0, removedEvents: 1 });
+});
+
+describe('a customer with an opaque id that plain `remove` has deleted', () => {
+  const email = 'ria@example.com';
+  const list = (cells: string) => `Customer ID,Email,Phone,Accepts Email Marketing\n${cells},yes\n`;
+  const orders = (...numbers: number[]) => table(numbers.map((number) => shopifyOrder(email, number, 10)));
+
+  it.each<[Identifiers, string[]]>([
+    [{ email }, [list(`71,${email},`), orders(1)]],
+    [{ email }, [orders(1), list(`71,${email},`)]],
+    [{ shopify: '71' }, [list('71,,')]],
+    [{ phone: '+81355500123' }, [list(',,+81355500123')]],
+  ])('stays out of the same files, unless it is restored: %j, %#', async (who, files) => {
+    for (const file of files) await shop.import(file);
+    await shop.client.remove((await shop.client.person(who))!.id);
+    for (const file of files)
+      for (const mode of [['--dry-run'], []])
+        expect(await shop.import(file, ...mode)).toMatchObject({ exitCode: 1, events: 0 });
+    expect(await shop.client.person(who)).toBeUndefined();
+    await shop.import(files[0]!, '--on-removed', 'restore');
+    expect(await shop.client.person(who)).toBeDefined();
+  });
+
+  it('comes back with a new order alone, and has its address again', async () => {
+    await shop.import(orders(1));
+    await shop.byAddress.remove(email);
+    await shop.import(orders(1, 2));
+    expect(await shop.client.person({ email })).toMatchObject({ state: { orders: { placed: 1 } } });
+    expect(await shop.import(orders(1, 2))).toMatchObject({ events: 0 });
+  });
+});
+
+it('does not give the id of a stored customer to the next owner of a released address', async () => {
+  const list = (number: number) =>
+    `Customer ID,Email,Accepts Email Marketing\n${number},desk@example.com,no\n`;
+  await shop.import(list(71));
+  await shop.client.identifiers.release({ email: 'desk@example.com' });
+  await shop.import(list(72));
+  const [one, other] = await Promise.all(['71', '72'].map((shopify) => shop.client.person({ shopify })));
+  expect(one!.id).not.toBe(other!.id);
 });

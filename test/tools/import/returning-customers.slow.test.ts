@@ -35,7 +35,7 @@ describe('the orders of a returning customer', () => {
   it('count no repeat of a name that was removed', async () => {
     const file = orders('Kim Lee', 'Kim Lee');
     await shop.import(file);
-    await shop.client.remove(EMAIL);
+    await shop.byAddress.remove(EMAIL);
     const again = await shop.import(file);
     expect(again).toMatchObject({ events: 0, removedEvents: 8 });
     expect(again.repeatsInFile).toBeUndefined();

@@ -26,9 +26,9 @@ function list(email: string, answer: string, cells: Record<string, string> = {})
 }
 
 async function redact(email: string, field: string, replacement?: string) {
-  for await (const { revision, data } of files.client.read(email))
+  for await (const { revision, data } of files.byAddress.read(email))
     if (field.split('.')[0]! in Object(data))
-      await files.client.redact(email, revision, field, { with: replacement });
+      await files.byAddress.redact(email, revision, field, { with: replacement });
 }
 
 describe('erased data stays out', () => {
@@ -80,8 +80,8 @@ describe('erased data stays out', () => {
     const email = newEmail();
     const file = list(email, 'yes', { plan: 'pro' });
     await files.import(file, ALL, JANUARY);
-    await files.client.remove(email);
-    await files.client.append(email, { type: 'tagged', data: { tag: 'back' } });
+    await files.byAddress.remove(email);
+    await files.byAddress.append(email, { type: 'tagged', data: { tag: 'back' } });
     expect(await files.import(file, ALL)).toMatchObject({ exitCode: 1, events: 0, skippedEvents: 2 });
   });
 
@@ -91,11 +91,11 @@ describe('erased data stays out', () => {
       ',Al,+4930777001,yes',
       ',Bo,+4930777001,yes',
     ];
-    await files.import(file, '--identify');
+    await files.import(file);
     for (const id of await files.customerIds())
       if ((await files.state(id)).profile.name === 'Bo')
-        await files.client.persons.remove((await files.client.person(id))!);
-    expect(await files.import(file, '--identify')).toMatchObject({ events: 0, removedEvents: 2 });
+        await files.client.persons.remove((await files.byAddress.person(id))!);
+    expect(await files.import(file)).toMatchObject({ events: 0, removedEvents: 2 });
   });
 });
 
@@ -107,7 +107,7 @@ describe('an opt-out counts', () => {
     ['0001-01-01T00:00:00Z', [MARCH]],
   ])('with the date %s %j, beside a yes without a usable date', async (at, words) => {
     const email = newEmail();
-    await files.client.append(email, GIVEN);
+    await files.byAddress.append(email, GIVEN);
     const file = [
       JSON.stringify({
         email,
@@ -125,7 +125,7 @@ describe('an opt-out counts', () => {
   it('in an undated export, after dated ones that said no and yes', async () => {
     const email = newEmail();
     await files.import(list(email, 'no'), JANUARY);
-    await files.client.append(email, GIVEN);
+    await files.byAddress.append(email, GIVEN);
     await files.import(list(email, 'yes'), MARCH);
     await files.import(list(email, 'no'));
     expect((await files.state(email)).consents).toEqual(WITHDRAWN);
@@ -154,6 +154,6 @@ it('joins nobody by a text that stands for a missing customer number', async () 
   const emails = [newEmail(), newEmail()];
   const file = ['Customer ID,Email,Accepts Email Marketing', ...emails.map((email) => `N/A,${email},yes`)];
   await files.import(file);
-  expect(await files.customerIds()).toEqual(expect.arrayContaining(emails));
+  for (const email of emails) expect((await files.state(email)).profile.email).toBe(email);
   expect(await files.import(file)).toMatchObject({ exitCode: 0, events: 0 });
 });

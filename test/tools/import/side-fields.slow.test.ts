@@ -90,7 +90,7 @@ describe('an unusable side field', () => {
     }).replace('"LONG"', '52.123456789012345678901');
     expect(await leftOutOf([order])).toEqual({ name: 1, 'items.quantity': 1, items: 1 });
     const placed = [];
-    for await (const { type, data } of files.client.read('i@shop.test'))
+    for await (const { type, data } of files.byAddress.read('i@shop.test'))
       if (type === 'order-placed') placed.push(data);
     expect(placed).toMatchObject([
       { total: { amountMinor: 900 }, items: [{ name: 'Tea \ufffd', quantity: 1 }] },
@@ -117,7 +117,7 @@ describe('an unusable side field', () => {
       { type: 'phone-changed', key: 'phone', data: { phone: 'Tel' } },
     ];
     await writeFile(path, JSON.stringify({ customerId: 'No', events }));
-    await files.client.append('m3', {
+    await files.byAddress.append('m3', {
       type: 'name-changed',
       data: { name: 'New' },
       occurredAt: new Date('2025-01-01'),

@@ -97,10 +97,11 @@ const order = {
   line_items: [{ quantity: 1 }],
 };
 
-it('keeps a free number as the id of a customer without an address', async () => {
+it('gives no local number as an id, and a request to delete that number finds nobody', async () => {
   const { number, till } = newLists();
   await imported(till);
-  expect((await connected.person(`${number + 1}`))?.state?.profile.name).toBe(`Lou L${number}`);
+  expect(await namesOf(connected, number)).toEqual(['Kai', 'Lou']);
+  expect(await connected.person(`${number + 1}`)).toBeUndefined();
   await connected.send(['shopify', 'customers/redact', { customer: { id: number + 1 } }]);
   expect(JSON.stringify(await connected.shop.admin.writeKeys.deletions())).toContain(
     `not-found/shopify/${number + 1}`,

@@ -34,12 +34,12 @@ afterEach(() => shop.close());
 
 async function truncate(): Promise<void> {
   for (let count = 0; count < 32; count++)
-    await shop.client.append(ANA, { type: 'tagged', data: { tag: 'a' } });
-  await waitUntil(async () => (await collect(shop.client.read(ANA)))[0]!.revision > 0n);
+    await shop.byAddress.append(ANA, { type: 'tagged', data: { tag: 'a' } });
+  await waitUntil(async () => (await collect(shop.byAddress.read(ANA)))[0]!.revision > 0n);
 }
 
 async function typesWith(prefix: string): Promise<string[]> {
-  const { types } = Object(await shop.client.get(ANA)).state as { types: string[] };
+  const { types } = Object(await shop.byAddress.get(ANA)).state as { types: string[] };
   return types.filter((type) => type.startsWith(prefix));
 }
 
@@ -75,7 +75,7 @@ it.for([
   ['opt-out', unsubscribed],
 ] as const)("stores a list's %s although the consent was truncated", async ([, list]) => {
   expect(await shop.import(list)).toMatchObject({ exitCode: 0 });
-  await shop.client.append(ANA, { type: 'consent-given', data: { purpose: 'email-marketing' } });
+  await shop.byAddress.append(ANA, { type: 'consent-given', data: { purpose: 'email-marketing' } });
   await truncate();
   expect(await shop.import(list)).toMatchObject({
     exitCode: 0,

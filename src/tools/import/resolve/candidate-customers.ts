@@ -26,8 +26,6 @@ export interface Evidence {
   /** The customer who has the email address as an identifier, if none has it as its id. */
   readonly addressHolder?: KnownCustomer;
   readonly byPhone: readonly KnownCustomer[];
-  /** The customer who has the row's number as an identifier, if its email address is another user's. */
-  readonly accountHolderId?: string;
 }
 
 /** A record together with its candidates and the customer that was chosen for it. */
@@ -36,15 +34,6 @@ export interface ResolvedRecord<Item extends PersonRecord = PersonRecord> {
   readonly evidence: Evidence;
   readonly resolution: Resolution;
 }
-
-export const NO_EVIDENCE: Evidence = {
-  own: undefined,
-  byOrder: [],
-  byNumber: undefined,
-  duplicates: [],
-  byEmail: [],
-  byPhone: [],
-};
 
 export function customersIn({
   own,

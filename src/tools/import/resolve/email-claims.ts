@@ -1,13 +1,11 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { isEmail } from '../../../core/shop/email-address.js';
-import { accountOf, asAccount, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { lruCache } from '../lru-cache.js';
 import type { Remarks } from '../report/remarks.js';
 import { customersIn, type Evidence, type ResolvedRecord, readCustomers } from './candidate-customers.js';
 import { holderIdOf, type Identities, isUsable } from './identity-calls.js';
 import { LINKED, refusedIdentifier } from './identity-remarks.js';
-import { vendorNumbersIn } from './known-customer.js';
 import { OrderedCalls } from './ordered-calls.js';
 import {
   idOf,
@@ -23,12 +21,9 @@ import {
 const REMEMBERED_MAX = 200_000;
 
 /**
- * Claims email addresses as identifiers in an import without `--identify`, so that tracking and reports find the same
- * customers. A customer whose id is an email address holds that address without a claim. So a call is needed only for a
- * customer with another id, and for the rows of a list with `--as-of`.
- *
- * A list's row may have the number of one customer and the address of another. With `--as-of`, or if the first has no
- * other address, the two are linked. Otherwise the line is bad.
+ * Claims email addresses as identifiers for `GivenIds`, so that tracking and reports find the same customers. A customer
+ * whose id is an email address holds that address without a claim. So a call is needed only for a customer with another
+ * id, and for the rows of a list with `--as-of`.
  */
 export class AddressClaims {
   readonly #identities: Identities;
@@ -54,37 +49,11 @@ export class AddressClaims {
     if (wanted.length === 0 || !(await this.#identities.existed())) return evidence;
     const answers = await Promise.all(wanted.map((email) => this.#identities.ask({ email })));
     const holderIds = new Map(wanted.map((email, at) => [email, holderIdOf(answers[at])]));
-    const holders = await readCustomers(this.#streams, [...holderIds.values()], records[0]!.person.vendor);
+    const holders = await readCustomers(this.#streams, [...holderIds.values()], undefined);
     return evidence.map((found, at) => ({
       ...found,
       addressHolder: holders.get(holderIds.get(addresses[at]!) ?? ''),
     }));
-  }
-
-  /** A webhook keeps a customer number only as an identifier, so the stored events do not show whose row this is. */
-  async withAccountHolders(
-    evidence: readonly Evidence[],
-    records: readonly PersonRecord[],
-  ): Promise<readonly Evidence[]> {
-    const withHolder = async (found: Evidence, record: PersonRecord): Promise<Evidence> => {
-      const [account, email] = [accountOf(record.person), addressOf(record)];
-      const candidates = [...customersIn(found), ...(found.addressHolder ? [found.addressHolder] : [])];
-      if (account === undefined || email === '' || !isListRow(record) || candidates.length === 0)
-        return found;
-      if (candidates.some((one) => vendorNumbersIn(one).includes(record.person.number))) return found;
-      if (!(await this.#identities.existed())) return found;
-      const accountHolderId = holderIdOf(await this.#identities.ask(account));
-      if (accountHolderId === '') return found;
-      for (const id of new Set(candidates.map(({ customerId }) => customerId))) {
-        const person = id === accountHolderId ? [] : await this.#identities.customersOf(id);
-        const isOtherUser =
-          person.every(({ customerId }) => customerId !== accountHolderId) &&
-          person.some(({ identifiers }) => identifiers.some(({ kind }) => kind in account));
-        if (isOtherUser) return { ...found, accountHolderId };
-      }
-      return found;
-    };
-    return await Promise.all(evidence.map((found, at) => withHolder(found, records[at]!)));
   }
 
   /**
@@ -97,28 +66,12 @@ export class AddressClaims {
       const { record, evidence, resolution } = resolved;
       const email = needsClaim(record, evidence, resolution)
         ? addressOf(record)
-        : addressUnderContact(resolved) || this.#datedAddress(resolved);
+        : this.#datedAddress(resolved);
       return email === ''
         ? []
         : order.run([resolution.customerId, email], () => this.#claimOnce(resolved, email));
     });
     await Promise.all(calls);
-    if (all.length > 0 && (await this.#identities.existed()))
-      await Promise.all(all.map((one) => this.#joinAccount(one)));
-  }
-
-  /** Links the record's customer to another one that already has its customer number, for example from a webhook. */
-  async #joinAccount({ record, resolution: { customerId } }: ResolvedRecord): Promise<void> {
-    const { person } = record;
-    const account = accountOf(person) ?? payerOf(person);
-    if (account === undefined || person.isIdChosen || person.contact === person.email) return;
-    const key = JSON.stringify([customerId, account]);
-    if (this.#claimed.has(key)) return;
-    this.#claimed.set(key, true);
-    if (['', customerId].includes(holderIdOf(await this.#identities.ask(account)))) return;
-    const email = customerId === person.email ? customerId : undefined;
-    if (!(await this.#identify(record, customerId, { ...account, customerId, email })))
-      this.#claimed.delete(key);
   }
 
   /**
@@ -127,24 +80,10 @@ export class AddressClaims {
    */
   #datedAddress({ record, evidence, resolution }: ResolvedRecord): string {
     const { own } = evidence;
-    const isNewNumber =
-      this.#datedAccount(record) !== undefined &&
-      !customersIn(evidence).some((one) => vendorNumbersIn(one).includes(record.person.number));
-    if (isNewNumber && own !== 'removed' && !resolution.isAddressOfOther) return addressOf(record);
     if (!this.#isDated || !isListRow(record) || own === 'removed' || resolution.customerId !== idOf(record))
       return '';
     if (isAccountRow(record)) return personOf(record.appends, record.person.source).email;
     return own === undefined ? addressOf(record) : '';
-  }
-
-  /**
-   * Returns the shop account to claim for a list's row with `--as-of`. Concurrent imports do not see each other's
-   * customers, but both claim this identifier, which links them.
-   */
-  #datedAccount(record: PersonRecord): Identifiers | undefined {
-    return this.#isDated && isListRow(record) && !record.person.isIdChosen
-      ? accountOf(record.person)
-      : undefined;
   }
 
   async #claimOnce({ record, resolution }: ResolvedRecord, email: string): Promise<void> {
@@ -158,7 +97,7 @@ export class AddressClaims {
 
   async #claim(
     record: PersonRecord,
-    { customerId, duplicateIds = [], hasForeignId }: Resolution,
+    { customerId, hasForeignId }: Resolution,
     email: string,
   ): Promise<boolean> {
     // The customer's id is its previous email address. With `--as-of`, keep that address as an identifier too.
@@ -166,12 +105,10 @@ export class AddressClaims {
       this.#isDated &&
       customerId !== email &&
       !hasForeignId &&
-      customerId !== record.person.contact &&
       isEmail(customerId) &&
       (await this.#identities.idsToKeepAddress(customerId));
     if (former) await this.#identify(record, customerId, former);
-    for (const id of duplicateIds) await this.#identify(record, id, { customerId: id, email });
-    return await this.#identify(record, customerId, { ...this.#datedAccount(record), customerId, email });
+    return await this.#identify(record, customerId, { customerId, email });
   }
 
   /** @returns false if the ids are unusable, or belong to a removed person */
@@ -198,13 +135,13 @@ export class AddressClaims {
 function needsClaim(
   record: PersonRecord,
   evidence: Evidence,
-  { customerId, duplicateIds = [], isAddressOfOther, claimsAddress }: Resolution,
+  { customerId, isAddressOfOther, claimsAddress }: Resolution,
 ): boolean {
   const email = addressOf(record);
   const { own, addressHolder, byEmail } = evidence;
   if (email === '' || isAddressOfOther || addressHolder?.customerId === customerId) return false;
   if (claimsAddress) return true;
-  if (own !== undefined) return duplicateIds.length > 0;
+  if (own !== undefined) return false;
   if (customerId === email) return addressHolder !== undefined;
   // Claim only an address that is new to this customer, not one that a program or an earlier import has stored.
   const knowing = [
@@ -212,16 +149,6 @@ function needsClaim(
     ...customersIn(evidence).filter(({ storedEmails }) => storedEmails.includes(email)),
   ];
   return !knowing.some((customer) => customer.customerId === customerId);
-}
-
-/**
- * Returns the buyer's own email address if the buyer's customer id is the sale's contact address, or else an empty
- * string. Without a claim, the own address would not find that customer.
- */
-function addressUnderContact({ record: { person }, resolution }: ResolvedRecord): string {
-  return resolution.buyer === 'account' && resolution.customerId === person.contact
-    ? asAccount(person).email
-    : '';
 }
 
 /** Returns the record's email address if the file uses it as the customer id, or else an empty string. */

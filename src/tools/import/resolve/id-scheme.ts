@@ -4,7 +4,7 @@ import type { Evidence, ResolvedRecord } from './candidate-customers.js';
 import type { PersonRecord } from './person-record.js';
 import type { Clearance } from './suppressions.js';
 
-/** The part of the resolve stage that `--identify` changes. `OpaqueIds` is used with that option, and `DefaultIds` without. */
+/** The part of the resolve stage that finds customers and gives new ones their ids: `OpaqueIds` or `GivenIds`. */
 export interface IdScheme<Item extends PersonRecord = PersonRecord> {
   /** Whether a customer must be chosen for this append. If not, it keeps the customer id of its line. */
   appliesTo(append: NumberedAppend): boolean;

@@ -7,9 +7,17 @@ import { accountOf, derivedCustomerId, hasOnlyPhone, type Person, payerOf } from
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { lruCache } from '../lru-cache.js';
+import type { OnRemoved } from '../option-values.js';
 import type { Remarks } from '../report/remarks.js';
 import { readCustomers } from './candidate-customers.js';
-import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identity-calls.js';
+import {
+  type Answer,
+  holderIdOf,
+  type Identities,
+  importedIdOf,
+  isUsable,
+  removedAtMs,
+} from './identity-calls.js';
 import { refusedIdentifier } from './identity-remarks.js';
 import { hasRecord, type KnownCustomer, vendorNumbersIn } from './known-customer.js';
 import { idFromNumber } from './number-match.js';
@@ -19,7 +27,7 @@ const REMEMBERED_MAX = 200_000;
 
 /** A record after the lookup. Its appends have the id of the customer that was found, or else an id for a new one. */
 export interface LookedUpRecord extends PersonRecord {
-  /** The customer id in the file. */
+  /** The customer id in the file, or the id that an earlier import has given to a customer who was removed since. */
   readonly fileId: string;
   /** Whether the customer id is a placeholder for the opaque id that the node generates. */
   readonly isProvisional: boolean;
@@ -47,28 +55,35 @@ interface Holders {
   readonly hasFormerAddress: boolean;
   readonly byPayer: string;
   readonly byPhone: string;
+  /** The ids under which an earlier import would have created the customer, had the identifiers been free then too. */
+  readonly importedIds: readonly string[];
   readonly removedAtMs: number;
   /** Set if a ready mapping has taken the customer id from an email address or phone number that the node refuses. */
   readonly isIdUnusable: boolean;
   readonly refusal: RingfoldError | undefined;
 }
 
-/** For `--identify`: asks the node which customers hold the ids and identifiers of records. It stores nothing. */
+interface Options {
+  readonly source: string;
+  readonly asOf?: Date;
+  readonly identify?: boolean;
+  readonly onRemoved?: OnRemoved;
+}
+
+/** Asks the node which customers hold the ids and identifiers of records. It stores nothing. */
 export class IdentifierLookup {
   readonly #identities: Identities;
   readonly #streams: StoredStreams;
   readonly #remarks: Remarks;
-  readonly #source: string;
-  readonly #asOf: Date | undefined;
+  readonly #options: Options;
   /** Maps a customer id to the first shop account that the file gives it. */
   readonly #accounts = lruCache<string>(REMEMBERED_MAX);
 
-  constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, source: string, asOf?: Date) {
-    this.#asOf = asOf;
+  constructor(identities: Identities, streams: StoredStreams, remarks: Remarks, options: Options) {
     this.#identities = identities;
     this.#streams = streams;
     this.#remarks = remarks;
-    this.#source = source;
+    this.#options = options;
   }
 
   /** @param provisionalIdOf the provisional id of a customer that this import has created */
@@ -86,12 +101,17 @@ export class IdentifierLookup {
       records.map(async (appends) => this.#atRecordTime(await this.#holdersOf(appends, ask))),
     );
     const stored = await this.#storedCustomers(all);
+    const removedIds = await this.#removedAmong(all.flatMap(({ importedIds }) => importedIds));
     return all.map((holders) => {
       const { appends, person, ofId, byPhone, refusal, removedAtMs } = holders;
       const fileId = appends[0]!.customerId;
       const holderId = this.#holderOf(holders, stored);
-      const madeId = holderId === undefined ? this.#newId(holders, stored) : provisionalIdOf(holderId);
-      const namedId = madeId ?? holderId ?? (holders.isIdUnusable ? unnamedCustomerId(holders) : undefined);
+      const newId = holderId === undefined ? this.#newId(holders, stored) : undefined;
+      const mayBeRemoved = newId !== undefined && removedAtMs === 0 && !holders.hasFormerAddress;
+      const removedId = mayBeRemoved ? holders.importedIds.find((id) => removedIds.has(id)) : undefined;
+      const madeId = holderId === undefined ? newId : provisionalIdOf(holderId);
+      const namedId =
+        removedId ?? madeId ?? holderId ?? (holders.isIdUnusable ? unnamedCustomerId(holders) : undefined);
       const customerId = namedId ?? fileId;
       const phoneHolder = person.email === '' ? stored.get(byPhone) : undefined;
       if (accountOf(person) !== undefined && !this.#accounts.has(customerId))
@@ -100,14 +120,14 @@ export class IdentifierLookup {
       const failure = ofId instanceof RingfoldError ? ofId : refusal;
       return {
         person,
-        fileId,
+        fileId: removedId ?? fileId,
         removedAtMs,
         hasFormerAddress: holders.hasFormerAddress,
-        isProvisional: madeId !== undefined,
+        isProvisional: madeId !== undefined && removedId === undefined,
         appends: customerId === fileId ? appends : appends.map((append) => ({ ...append, customerId })),
         phoneHolderId: provisionalIdOf(byPhone) ?? byPhone,
         phoneHolder: phoneHolder && { ...phoneHolder, phones: [...phoneHolder.phones, person.phone] },
-        failure: isNameless && (isAddress(fileId, person) || failure === ofId) ? failure : undefined,
+        failure: isNameless && (this.#isAddress(fileId, person) || failure === ofId) ? failure : undefined,
       };
     });
   }
@@ -120,7 +140,7 @@ export class IdentifierLookup {
   }
 
   async #holdersOf(appends: NumberedAppend[], ask: (ids: Identifiers) => Promise<Answer>): Promise<Holders> {
-    const person = personOf(appends, this.#source);
+    const person = personOf(appends, this.#options.source);
     const [ofId, ...others] = await Promise.all([
       ask({ customerId: appends[0]!.customerId }),
       ...[accountOf(person), { email: person.email }, { phone: person.phone }, payerOf(person)].map((ids) =>
@@ -153,11 +173,15 @@ export class IdentifierLookup {
         others[1] !== undefined && isUsable(others[1]) && others[1].formerAddress !== undefined,
       byPayer,
       byPhone,
+      importedIds: others
+        .filter((_, at) => at !== 2 || hasOnlyPhone(usable))
+        .map(importedIdOf)
+        .filter(Boolean),
       removedAtMs: Math.max(removedAtMs(ofId), hasOnlyPhone(usable) ? removedAtMs(others[2]!) : 0),
       isIdUnusable:
         person.vendor !== undefined &&
         !(ofId instanceof RingfoldError) &&
-        isAddress(fileId, person) &&
+        this.#isAddress(fileId, person) &&
         refusals[isEmail(fileId) ? 1 : 2] !== undefined,
       refusal,
     };
@@ -167,7 +191,7 @@ export class IdentifierLookup {
   async #atRecordTime(holders: Holders): Promise<Holders> {
     if (!holders.hasFormerAddress) return holders;
     const { appends, person, ownId } = holders;
-    const answer = await this.#identities.askAt(person.email, timeOf(holders, this.#asOf));
+    const answer = await this.#identities.askAt(person.email, timeOf(holders, this.#options.asOf));
     const byEmail = holderIdOf(answer);
     const isNamedByAddress = appends[0]!.customerId === person.email && person.number === '';
     return {
@@ -178,6 +202,25 @@ export class IdentifierLookup {
       ownId: ownId === person.email && ownId !== byEmail ? '' : ownId,
       removedAtMs: isNamedByAddress ? removedAtMs(answer) : holders.removedAtMs,
     };
+  }
+
+  /**
+   * A plain `remove` frees a customer's identifiers, so they do not lead to the append ids that keep its events out.
+   * Returns those of the ids whose customer was removed.
+   */
+  async #removedAmong(customerIds: readonly string[]): Promise<Set<string>> {
+    if (this.#options.onRemoved === 'restore' || !(await this.#identities.existed())) return new Set();
+    const streams = await this.#streams.read(
+      [...new Set(customerIds)].map((customerId) => ({ customerId, aggregate: 'customer' })),
+    );
+    const removedIds = new Set<string>();
+    for (const [{ customerId }, { status, events }] of streams) {
+      // New events may have created the customer again, in an import that has not come to its end.
+      const isBack =
+        Boolean(events[0]?.revision) && (await this.#identities.identifiersOf(customerId)).length === 0;
+      if (status === 'removed' || isBack) removedIds.add(customerId);
+    }
+    return removedIds;
   }
 
   /** Reads only the customers whose shop accounts or email addresses matter. */
@@ -217,7 +260,7 @@ export class IdentifierLookup {
   ): string | undefined {
     const fileId = appends[0]!.customerId;
     const hasAccount = accountOf(person) !== undefined;
-    if (!isAddress(fileId, person))
+    if (!this.#isAddress(fileId, person))
       return (hasAccount || person.contact !== undefined) && !person.isIdChosen ? fileId : undefined;
     // The address cannot stand for the new customer, because it may be its former holder's id.
     if (hasFormerAddress && fileId === person.email) return `${fileId} (new owner ${person.number})`;
@@ -226,12 +269,18 @@ export class IdentifierLookup {
     if (hasAccount) return `${person.vendor} ${person.number}`;
     return person.email || (person.number === '' && person.phone) || undefined;
   }
-}
 
-/** Whether the id is an email address or a phone number, which no new customer may have as its id. */
-function isAddress(customerId: string, { isIdChosen, number, writtenPhone }: Person): boolean {
-  if (isEmail(customerId)) return true;
-  return !isIdChosen && customerId !== number && (PHONE_ID.test(customerId) || customerId === writtenPhone);
+  /**
+   * Whether the id is an email address or a phone number, which no new customer may have as its id. An id from the
+   * column of `--customer-id` stays as it is, unless the import also has `--identify`.
+   */
+  #isAddress(customerId: string, { isIdChosen, number, writtenPhone }: Person): boolean {
+    if (isIdChosen) return this.#options.identify === true && isEmail(customerId);
+    return (
+      isEmail(customerId) ||
+      (customerId !== number && (PHONE_ID.test(customerId) || customerId === writtenPhone))
+    );
+  }
 }
 
 function withoutEmail(appends: readonly NumberedAppend[]): NumberedAppend[] {

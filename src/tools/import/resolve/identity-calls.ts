@@ -4,7 +4,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { Semaphore } from '../../../lib/async/semaphore.js';
 import { lruCache } from '../lru-cache.js';
 import type { RecordTime } from './person-record.js';
-import { RetriedIdentify } from './retried-identify.js';
+import { type IdentifyingClient, RetriedIdentify } from './retried-identify.js';
 
 const CALLS_AT_ONCE_MAX = 256;
 const REMEMBERED_MAX = 200_000;
@@ -28,7 +28,7 @@ export class Identities {
   readonly #linkedIds = lruCache<true>(REMEMBERED_MAX);
   #existed: Promise<boolean> | undefined;
 
-  constructor(client: Client, callOptions: CallOptions, isDryRun: boolean) {
+  constructor(client: IdentifyingClient, callOptions: CallOptions, isDryRun: boolean) {
     this.#client = client;
     this.#retried = new RetriedIdentify(client);
     this.#callOptions = callOptions;
@@ -45,7 +45,7 @@ export class Identities {
    * Looks up ids without storing anything. The status is `suppressed` if their person was removed and has not returned.
    */
   ask(ids: Identifiers): Promise<Answer> {
-    return this.#identify(ids, { dryRun: true, passive: true });
+    return this.#identify(ids, { dryRun: true, passive: true, imported: true });
   }
 
   /** Looks up who a record of this time belongs to, if its email address has had several holders. It stores nothing. */
@@ -156,6 +156,11 @@ export function isUsable(answer: Answer): answer is Identified {
 /** Returns the id of the existing customer that `identify` has found, or an empty string. */
 export function holderIdOf(answer: Answer | undefined): string {
   return answer instanceof RingfoldError || answer?.status !== 'found' ? '' : answer.customerId;
+}
+
+/** Returns the id that an import gives to the first customer with a free identifier, or an empty string. */
+export function importedIdOf(answer: Answer | undefined): string {
+  return answer instanceof RingfoldError || answer?.status !== 'created' ? '' : answer.customerId;
 }
 
 /** When the person was removed; 0 if never. */

@@ -10,12 +10,10 @@ import { idOf, type PersonRecord } from './person-record.js';
 /**
  * A record without an email address has its number as its customer id. If that number is local on either side, the id
  * may be a stranger's already. This then replaces it in place with a derived one.
- * @param streams undefined in a dry run without a node
  */
 export async function replaceLocalIds(
   window: readonly NumberedAppend[][],
-  streams: StoredStreams | undefined,
-  identifies: boolean,
+  streams: StoredStreams,
 ): Promise<void> {
   const records = window.flatMap((appends) => {
     const { person, customerId } = appends[0]!;
@@ -29,25 +27,22 @@ export async function replaceLocalIds(
     return { person, appends, derived, numbered: { customerId, aggregate: 'customer' } };
   });
   if (records.length === 0) return;
-  const stored = await streams?.readIfAllowed(
-    records.flatMap(({ derived, numbered }) => [derived, numbered]),
-  );
+  const stored = await streams.readIfAllowed(records.flatMap(({ derived, numbered }) => [derived, numbered]));
   // Without the right to read, another id could bring back a removed customer, or store a sale twice.
   if (stored === undefined) return;
   for (const record of records) {
     const { derived, numbered, appends } = record;
-    if (stored.get(derived)!.status === 'not_found' && keepsId(record, stored.get(numbered)!, identifies))
-      continue;
+    if (stored.get(derived)!.status === 'not_found' && keepsId(record, stored.get(numbered)!)) continue;
     for (const append of appends) Object.assign(append, { customerId: derived.customerId });
   }
 }
 
-function keepsId(record: PersonRecord, stream: StoredStream, identifies: boolean): boolean {
+function keepsId(record: PersonRecord, stream: StoredStream): boolean {
   const { person } = record;
   if (stream.status === 'removed') return true;
-  // With `--identify`, a mapping of shop accounts gives opaque ids. The node makes those only for an identifier.
+  // A mapping of shop accounts gives opaque ids. The node makes those only for an identifier.
   if (stream.status === 'not_found')
-    return !(identifies && person.isNumberLocal && accountOf({ ...person, isNumberLocal: false }));
+    return !(person.isNumberLocal && accountOf({ ...person, isNumberLocal: false }));
   const local = stream.events.find(({ metadata }) => metadata.localNumber === person.number);
   if (local === undefined && !person.isNumberLocal) return true;
   const vendor = person.isNumberLocal ? person.vendor : String(local!.metadata.source);

@@ -26,8 +26,8 @@ export const PERHAPS_ONE: Remark = {
 export const STORED_TWICE: Remark = {
   code: 'stored-twice',
   text: (count) =>
-    `The customer of ${counted(count, 'record')} seems to be stored twice: another one has the same order, customer ` +
-    'number, or phone number and name. To link them into one person, import the file with --identify. To make them ' +
+    `The customer of ${counted(count, 'record')} seems to be stored twice: another one has the same order. ` +
+    'To link them into one person, import the file with --identify. To make them ' +
     'one customer, remove either and import its files with --on-removed restore.',
 };
 
@@ -64,7 +64,7 @@ export const STORED_UNDER_CONTACT: Remark = {
   code: 'stored-under-contact',
   text: (count) =>
     `${counted(count, 'order')} had an email address that is not the user's own, and stayed under that address. ` +
-    'An import with --identify gives new orders to the user.',
+    'To move such orders to the user, import them with --as-of and --on-change correct.',
 };
 
 export const ONLY_NUMBER_SHARED: Remark = {

@@ -16,7 +16,7 @@ import {
 import { emailAppends, forContact, omitsEmail, phoneAppends } from './contact-appends.js';
 import type { Candidates, IdScheme, Outcome } from './id-scheme.js';
 import type { IdentifierLookup, LookedUpRecord } from './identifier-lookup.js';
-import { type Answer, type Identities, isUsable, removedAtMs } from './identity-calls.js';
+import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identity-calls.js';
 import { ADDRESS_PASSED_ON, LINKED, refusedIdentifier } from './identity-remarks.js';
 import { hasName, type KnownCustomer } from './known-customer.js';
 import { OrderedCalls } from './ordered-calls.js';
@@ -24,6 +24,7 @@ import { idOf, isAfter, isGuestId, type Resolution, timeOf } from './person-reco
 import { type Clearance, precedesRemoval } from './suppressions.js';
 
 const REMEMBERED_MAX = 200_000;
+const REMOVED_MAX = 10_000;
 
 interface Parts {
   readonly identities: Identities;
@@ -58,9 +59,9 @@ type Identification =
   | RingfoldError;
 
 /**
- * Assigns customer ids with `--identify`. The node's `identify` finds the chosen customer or creates it with an opaque
- * id, claims the record's identifiers, and links customers. The resolver runs before that call, so it knows a new
- * customer under a provisional id, such as its email address.
+ * Assigns customer ids for ready mappings, and with `--identify`. The node's `identify` finds the chosen customer or
+ * creates it with an opaque id, claims the record's identifiers, and links customers. The resolver runs before that
+ * call, so it knows a new customer under a provisional id, such as its email address.
  *
  * The resolver comes first because a file has evidence that no identifier carries: a stored order, a name, or a phone
  * number without its country code. All of a record's events go to one customer, and an order goes to the customer who
@@ -83,6 +84,8 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
   readonly #guestIds = lruCache<true>(REMEMBERED_MAX);
   /** The customers whose profile has an email address, or is getting one from this import. */
   readonly #addressedIds = lruCache<true>(REMEMBERED_MAX);
+  /** A record for each customer that plain `remove` has deleted. The next import identifies those that do not fit. */
+  readonly #removed = lruCache<Resolved>(REMOVED_MAX);
   #plannedCount = 0;
 
   constructor(parts: Parts) {
@@ -113,7 +116,9 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     const calls = new OrderedCalls();
     const results = await Promise.all(
       accepted.map((resolved) => {
-        if (skipsIdentify(resolved)) return undefined;
+        if (isRemoved(resolved)) this.#removed.set(resolved.resolution.customerId, resolved);
+        // A sale that stays under its contact address claims no identifiers.
+        if (isRemoved(resolved) || resolved.resolution.buyer === 'contact') return undefined;
         const choice = this.#choiceOf(resolved.record, resolved.resolution);
         const { customerId, duplicateIds, ids, record } = choice;
         const keys = [customerId, ...duplicateIds, ...Object.values(ids), record.person.contact];
@@ -131,6 +136,15 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
       const appends = [...this.#contactsOf(record, resolution), ...record.appends];
       return { appends: appends.map((append) => ({ ...append, customerId })), clearance };
     });
+  }
+
+  /** Gives a removed customer its identifiers, once it is certain that new events have created it again. */
+  async end(): Promise<void> {
+    for (const { record, resolution } of this.#removed.values()) {
+      const { customerId, buyer } = resolution;
+      if (buyer !== 'contact' && holderIdOf(await this.#parts.identities.ask({ customerId })) !== '')
+        await this.#identify(this.#choiceOf(record, resolution));
+    }
   }
 
   /** Returns appends that put the email address or phone number into the profile, since an opaque id shows neither. */
@@ -283,14 +297,9 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
   }
 }
 
-/**
- * Two kinds of record claim no identifiers: a sale that stays under its contact address, and a record whose customer
- * was deleted by plain `remove`.
- */
-function skipsIdentify({ record, evidence, resolution }: Resolved): boolean {
-  return (
-    resolution.buyer === 'contact' || (evidence.own === 'removed' && resolution.customerId === record.fileId)
-  );
+/** Whether plain `remove` has deleted the record's customer. */
+function isRemoved({ record, evidence, resolution }: Resolved): boolean {
+  return evidence.own === 'removed' && resolution.customerId === record.fileId;
 }
 
 /**

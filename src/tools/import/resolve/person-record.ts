@@ -12,7 +12,7 @@ import { type NumberedAppend, placeOf } from '../imported-append.js';
 export interface PersonRecord {
   readonly person: Person;
   readonly appends: NumberedAppend[];
-  /** With `--identify`: the node's refusal, if the record has no usable id. The record is then a bad line. */
+  /** The node's refusal, if the record has no usable id. The record is then a bad line. */
   readonly failure?: RingfoldError;
 }
 
@@ -37,6 +37,11 @@ export interface Resolution {
 export const PHONE_ID = /^[+(0][\d ()./-]+$/;
 /** The form of the ids that `identify` makes for known customers. */
 const OPAQUE_ID = /^cus_[0-9a-f]{32}$/;
+
+/** Whether the node's `identify` finds or creates the record's customer. That is always so for a ready mapping. */
+export function isIdentified(person: Person | undefined, { identify }: { identify?: boolean }): boolean {
+  return identify === true || person?.vendor !== undefined;
+}
 
 export function idOf({ appends }: PersonRecord): string {
   return appends[0]!.customerId;

@@ -34,6 +34,7 @@ import { hasLostOrder, hasOrder, namesOtherBuyer, orderKeyOf } from './order-mat
 import {
   idOf,
   isAccountRow,
+  isIdentified,
   isListRow,
   orderOf,
   type PersonRecord,
@@ -67,14 +68,13 @@ export interface ResolverOptions {
 /** Decides which customer each record belongs to. It joins only what the files prove (docs/reference/import-customers.md). */
 export class PersonResolver {
   readonly #remarks: Remarks;
-  readonly #identities: Identities | undefined;
+  readonly #identities: Identities;
   readonly #options: ResolverOptions;
   /** Maps a customer id in the file to the customer that was chosen for it. */
   readonly #decided = lruCache<string>(REMEMBERED_MAX);
   readonly #file = new CustomersInFile();
 
-  /** @param identities undefined without a node */
-  constructor(remarks: Remarks, identities: Identities | undefined, options: ResolverOptions) {
+  constructor(remarks: Remarks, identities: Identities, options: ResolverOptions) {
     this.#remarks = remarks;
     this.#identities = identities;
     this.#options = options;
@@ -106,7 +106,7 @@ export class PersonResolver {
   }
 
   async #unlessLinked({ reason, conflictingIds, separateId }: Conflict): Promise<Resolution | RingfoldError> {
-    if (conflictingIds !== undefined && (await this.#identities?.areLinked(conflictingIds)))
+    if (conflictingIds !== undefined && (await this.#identities.areLinked(conflictingIds)))
       return { customerId: conflictingIds[0]! };
     if (separateId !== undefined) return { customerId: separateId, isNew: true };
     return new RingfoldError('APPEND_ID_REUSED', reason);
@@ -183,7 +183,7 @@ export class PersonResolver {
     if (known !== undefined && isOtherAccount(known, record)) this.#remarks.add(SHARED_ID, where);
     if (own === undefined) return { ...resolution, isNew: true };
     const duplicates = this.#duplicatesOf(record, own, evidence);
-    if (this.#options.identify)
+    if (isIdentified(record.person, this.#options))
       return {
         ...resolution,
         duplicateIds: [...duplicateIds, ...duplicates.map((duplicate) => duplicate.customerId)],
@@ -243,8 +243,8 @@ export class PersonResolver {
     const isProven = this.#provesOrder(holder, record);
     if (own !== undefined || decided !== undefined) {
       if (this.#isLeftToLedger(holder, order)) return undefined;
-      if (!this.#options.identify || !isProven)
-        return bothExist(conflict, decided ?? customerId, holder, OTHER_BUYER_ADVICE);
+      if (!isIdentified(person, this.#options) || !isProven)
+        return bothExist(conflict, decided ?? customerId, holder);
       return { ...atHolder, duplicateIds: [decided ?? customerId] };
     }
     if (!isProven) {
@@ -278,17 +278,22 @@ export class PersonResolver {
     if (!holder.hasEmail && holder.numbers.length === 0 && email !== '' && email !== person.email)
       return false;
     const isNewAddress = [idOf(record), holder.customerId].every((id) =>
-      this.#options.identify ? standsForAddress(id) : id.includes('@'),
+      isIdentified(person, this.#options) ? standsForAddress(id) : id.includes('@'),
     );
     return mayHaveName(holder, person) && (!person.isIdChosen || isNewAddress);
   }
 
   /**
-   * Whether the sales ledger decides who keeps the order, so that two candidates are no conflict. `--identify` links
-   * them instead.
+   * Whether the sales ledger decides who keeps the order, so that two candidates are no conflict. `identify` links them
+   * instead, unless the ledger has only matched the line to another source's order.
    */
   #isLeftToLedger(holder: KnownCustomer, order: NumberedAppend): boolean {
-    return !this.#options.identify && hasOrder(holder, order, isPlacedByLedger);
+    const mayLink = isIdentified(order.person, this.#options);
+    return hasOrder(
+      holder,
+      order,
+      (stored, line) => isPlacedByLedger(stored, line) && !(mayLink && stored.type === 'order-placed'),
+    );
   }
 
   /**
@@ -305,8 +310,7 @@ export class PersonResolver {
   #choose(record: PersonRecord, evidence: Evidence): Decision {
     if (hasOnlyPhone(record.person)) return this.#chooseByPhone(record, evidence);
     const customerId = idOf(record);
-    const { own, byNumber, accountHolderId } = evidence;
-    if (accountHolderId !== undefined) return { customerId: accountHolderId, isAddressOfOther: true };
+    const { own, byNumber } = evidence;
     if (own !== undefined && own !== 'removed')
       return byNumber === undefined ? { customerId } : this.#ownOrOther(record, own, byNumber);
     const decided = this.#decided.get(customerId);
@@ -352,8 +356,8 @@ export class PersonResolver {
   }
 
   /** Chooses between two stored customers: one has the record's id, and the other has its customer number. */
-  #ownOrOther(record: PersonRecord, own: KnownCustomer, other: KnownCustomer): Decision {
-    const { person, appends } = record;
+  #ownOrOther(record: PersonRecord, own: KnownCustomer, other: KnownCustomer): Resolution {
+    const { appends } = record;
     if (areMerged(own, other))
       return { customerId: (own.mergedInto === other.customerId ? other : own).customerId };
     if (!isListRow(record) || !other.isRegistered || !provesNumber(other, record)) {
@@ -361,11 +365,7 @@ export class PersonResolver {
       return { customerId: own.customerId };
     }
     // Prefer the customer that got this row in earlier imports, because the row may withdraw a consent stored there.
-    const isSameAddress = !other.hasEmail || other.email === person.email;
-    if (this.#options.identify || (!person.isIdChosen && (isSameAddress || this.#options.asOf !== undefined)))
-      return { customerId: other.customerId, duplicateIds: [own.customerId] };
-    const conflict = `customer number ${person.number} is stored for customer ${other.customerId}, but here it belongs to ${own.customerId}`;
-    return bothExist(conflict, own.customerId, other);
+    return { customerId: other.customerId, duplicateIds: [own.customerId] };
   }
 
   #ownerOfNumber(record: PersonRecord, stored: KnownCustomer | undefined): Resolution | undefined {
@@ -397,7 +397,8 @@ export class PersonResolver {
    * since.
    */
   #ownerOfEmail(record: PersonRecord, { byEmail, addressHolder }: Evidence): Decision | undefined {
-    const isAnyId = !record.person.isIdChosen || (this.#options.identify && idOf(record).includes('@'));
+    const isAnyId =
+      !record.person.isIdChosen || (isIdentified(record.person, this.#options) && idOf(record).includes('@'));
     const fits = ({ customerId, mergedInto }: KnownCustomer) =>
       mergedInto === undefined && (isAnyId || customerId.includes('@'));
     const ids = byEmail.filter(fits).map(({ customerId }) => customerId);
@@ -442,9 +443,9 @@ function areMerged(one: KnownCustomer, other: KnownCustomer): boolean {
   return one.mergedInto === other.customerId || other.mergedInto === one.customerId;
 }
 
-function bothExist(conflict: string, customerId: string, other: KnownCustomer, advice = ''): Conflict {
+function bothExist(conflict: string, customerId: string, other: KnownCustomer): Conflict {
   const reason =
     `${conflict}, and both customers exist. If they are one person, join them with \`ringfold link\`; ` +
-    `if the file is from another shop, name that with --source${advice}`;
+    `if the file is from another shop, name that with --source${OTHER_BUYER_ADVICE}`;
   return { reason, conflictingIds: [other.customerId, customerId] };
 }

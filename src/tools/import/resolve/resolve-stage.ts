@@ -8,7 +8,8 @@
  * 4. Assign the final customer ids, and claim identifiers.
  * 5. Send the appends to the next stage, unless their person was removed (`Suppressions`).
  *
- * `--identify` selects the `IdScheme` that performs steps 2 and 4. A line that keeps its customer id needs only step 5.
+ * An `IdScheme` performs steps 2 and 4: `OpaqueIds` for ready mappings and with `--identify`, and otherwise `GivenIds`.
+ * A line that keeps its customer id needs only step 5.
  *
  * Invariants:
  * - Steps 1 to 3 store nothing for a record's buyer. A record that they reject creates no customer and claims no identifier.
@@ -26,6 +27,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import type { BadLines } from '../bad-lines.js';
 import { isSale } from '../compare/sales/sale-record.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
+import type { ImportStore } from '../import-store.js';
 import type { ImportTarget } from '../import-target.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { FormerBuyers } from '../write/former-buyers.js';
@@ -33,9 +35,9 @@ import type { PeopleChecks } from '../write/guarded-writes.js';
 import type { OptOuts } from '../write/opt-outs.js';
 import { EvidenceFinder, type ResolvedRecord } from './candidate-customers.js';
 import { forAccount } from './contact-appends.js';
-import { DefaultIds } from './default-ids.js';
 import { AddressClaims } from './email-claims.js';
 import { ExportedIdentities } from './exported-identities.js';
+import { GivenIds } from './given-ids.js';
 import { remarkOnGoneOrder } from './gone-orders.js';
 import type { AssignedRecord, Candidates, IdScheme, Outcome } from './id-scheme.js';
 import { IdentifierLookup } from './identifier-lookup.js';
@@ -45,10 +47,11 @@ import { replaceLocalIds } from './local-ids.js';
 import { MisreadContacts } from './misread-contacts.js';
 import { NeededRights } from './needed-rights.js';
 import { OpaqueIds } from './opaque-ids.js';
-import { isAfter, type PersonRecord } from './person-record.js';
+import { isAfter, isIdentified, type PersonRecord } from './person-record.js';
 import { PersonResolver, type ResolverOptions } from './person-resolver.js';
 import { RecordWindow } from './record-window.js';
 import type { ResolveResult } from './resolve-result.js';
+import type { IdentifyingClient } from './retried-identify.js';
 import { ShopifyGlobalIds } from './shopify-global-ids.js';
 import { StripePayers } from './stripe-payers.js';
 import { Suppressions } from './suppressions.js';
@@ -56,8 +59,9 @@ import { Suppressions } from './suppressions.js';
 interface Parts {
   /** Undefined in a dry run that reaches no node. */
   readonly client: Client | undefined;
-  readonly people: PeopleChecks | undefined;
-  readonly formerBuyers: FormerBuyers | undefined;
+  readonly store: ImportStore;
+  readonly people: PeopleChecks;
+  readonly formerBuyers: FormerBuyers;
   readonly optOuts: OptOuts | undefined;
   readonly callOptions: CallOptions;
   readonly streams: StoredStreams;
@@ -81,63 +85,74 @@ export class ResolveStage implements ImportTarget {
   readonly #next: ImportTarget;
   readonly #result: ResolveResult;
   readonly #badLines: BadLines;
-  readonly #identifies: boolean;
+  readonly #options: Options;
   readonly #window = new RecordWindow();
   /**
    * Records with their final ids that wait for the check of step 5. They are sent only when this buffer is full, so the
    * next window does not find them in the store. Sending them sooner would change which customers that window chooses.
    */
   readonly #unchecked = new RecordWindow();
-  readonly #ids: IdScheme;
+  readonly #opaqueIds: OpaqueIds;
+  readonly #givenIds: GivenIds;
   readonly #resolver: PersonResolver;
   readonly #payers: StripePayers;
-  // These are undefined in a dry run that reaches no node.
-  readonly #streams: StoredStreams | undefined;
-  readonly #rights: NeededRights | undefined;
-  readonly #people: PeopleChecks | undefined;
-  readonly #formerBuyers: FormerBuyers | undefined;
+  readonly #streams: StoredStreams;
+  readonly #people: PeopleChecks;
+  readonly #formerBuyers: FormerBuyers;
   readonly #optOuts: OptOuts | undefined;
-  readonly #globalIds: ShopifyGlobalIds | undefined;
+  readonly #globalIds: ShopifyGlobalIds;
+  readonly #exported: ExportedIdentities;
+  // These are undefined in a dry run that reaches no node.
+  readonly #rights: NeededRights | undefined;
   readonly #contacts: MisreadContacts | undefined;
-  readonly #exported: ExportedIdentities | undefined;
 
   constructor(next: ImportTarget, parts: Parts, options: Options) {
-    const { client, people, streams, callOptions, result, badLines } = parts;
+    const { client, store, people, streams, callOptions, result, badLines } = parts;
+    const { identities } = people;
+    const { remarks } = result;
+    const { asOf, onChange, onRemoved } = options;
     this.#next = next;
     this.#result = result;
     this.#badLines = badLines;
-    this.#identifies = options.identify === true && people !== undefined;
-    this.#ids = idSchemeFor(parts, options);
-    this.#resolver = new PersonResolver(result.remarks, people?.identities, options);
-    this.#payers = new StripePayers(result.remarks);
-    this.#streams = people && streams;
-    this.#rights = client && people && new NeededRights(client, people.identities, callOptions);
+    this.#options = options;
+    const finder = new EvidenceFinder(client ?? store, callOptions, streams, remarks);
+    this.#opaqueIds = new OpaqueIds({
+      identities,
+      identifiers: new IdentifierLookup(identities, streams, remarks, options),
+      finder,
+      remarks,
+      onRemoved,
+      asOf,
+      keepsGoing: badLines.keepsGoing,
+    });
+    const addresses = new AddressClaims(identities, streams, remarks, asOf !== undefined);
+    this.#givenIds = new GivenIds(remarks, finder, addresses);
+    this.#resolver = new PersonResolver(remarks, identities, options);
+    this.#payers = new StripePayers(remarks);
+    this.#streams = streams;
     this.#people = people;
     this.#formerBuyers = parts.formerBuyers;
     this.#optOuts = parts.optOuts;
-    this.#globalIds = people && new ShopifyGlobalIds(people.identities, streams);
-    const corrects = options.asOf !== undefined && options.onChange === 'correct';
+    this.#globalIds = new ShopifyGlobalIds(identities, streams);
+    this.#exported = new ExportedIdentities(identities, remarks);
+    this.#rights = client && new NeededRights(client, identities, callOptions);
+    const corrects = asOf !== undefined && onChange === 'correct';
     this.#contacts =
-      client &&
-      people &&
-      new MisreadContacts({
-        client,
-        identities: people.identities,
-        streams,
-        callOptions,
-        remarks: result.remarks,
-        corrects,
-      });
-    this.#exported = people && new ExportedIdentities(people.identities, result.remarks);
+      client && new MisreadContacts({ client, identities, streams, callOptions, remarks, corrects });
   }
 
   add(append: NumberedAppend): Promise<void> | undefined {
-    const isCompared = this.#ids.appliesTo(append) || append.row !== undefined || isSale(append);
-    const asking = this.#rights?.check(isCompared);
+    const needsCustomer = this.#idsFor(append).appliesTo(append);
+    const asking = this.#rights?.check(needsCustomer || append.row !== undefined || isSale(append));
     if (asking !== undefined) return asking.then(() => this.add(append));
     this.#optOuts?.see(append);
-    if (!this.#ids.appliesTo(append)) return this.#sendUnlessRemoved(append);
+    if (!needsCustomer) return this.#sendUnlessRemoved(append);
     return this.#window.add(append) ? undefined : this.#flush('if-full').then(() => this.add(append));
+  }
+
+  /** A file has one mapping, so all its records get the same scheme. */
+  #idsFor({ person }: NumberedAppend): IdScheme {
+    return isIdentified(person, this.#options) ? this.#opaqueIds : this.#givenIds;
   }
 
   settle(): Promise<void> {
@@ -147,9 +162,10 @@ export class ResolveStage implements ImportTarget {
   async end(): Promise<void> {
     await this.#flush('always');
     await this.#checkAndSend();
-    await this.#formerBuyers?.flush();
+    await this.#formerBuyers.flush();
     await this.#next.end();
-    if (this.#badLines.stoppedAt === undefined) await this.#exported?.claimAll();
+    await this.#opaqueIds.end();
+    if (this.#badLines.stoppedAt === undefined) await this.#exported.claimAll();
     await this.#optOuts?.end();
   }
 
@@ -159,24 +175,19 @@ export class ResolveStage implements ImportTarget {
     if (when === 'if-full' && !this.#window.isFull) return;
     const window = this.#window.take().filter((appends) => !this.#isAfterStop(appends));
     if (window.length === 0) return;
-    const candidates = await this.#lookUp(window);
+    const ids = this.#idsFor(window[0]![0]!);
+    const candidates = await this.#lookUp(ids, window);
     const choices = await this.#choose(candidates);
-    const assigned = await this.#assign(candidates.records, choices);
+    const assigned = await this.#assign(ids, candidates.records, choices);
     await this.#send(assigned);
   }
 
   /** Step 1. Only the records of ready mappings have a vendor, whose sales and accounts a removal can suppress. */
   async #screen(records: NumberedAppend[][]): Promise<NumberedAppend[][]> {
-    const people = this.#people;
-    if (people === undefined || records[0]?.[0]?.person?.vendor === undefined) return records;
+    if (records[0]?.[0]?.person?.vendor === undefined) return records;
     const wanted = records.filter((appends) => !this.#isAfterStop(appends));
-    const screenings = await Promise.all(wanted.map((appends) => people.suppressions.screenRecord(appends)));
-    const screened = await Promise.all(
-      wanted.map(async (appends, at) => {
-        if (screenings[at]!.keptOutAs) return undefined;
-        return (await this.#prefersAccount(appends[0]!, people)) ? forAccount(appends) : appends;
-      }),
-    );
+    const { suppressions } = this.#people;
+    const screenings = await Promise.all(wanted.map((appends) => suppressions.screenRecord(appends)));
     for (const [at, appends] of wanted.entries()) {
       if (this.#isAfterStop(appends)) continue;
       const screening = screenings[at]!;
@@ -186,30 +197,23 @@ export class ResolveStage implements ImportTarget {
       if (screening.keptOutAs === 'removed') await this.#drop(appends);
       else this.#result.skippedEvents += events.length;
     }
-    return screened.filter((appends) => appends !== undefined);
-  }
-
-  /** Whether a sale with a contact address is to be looked up by its buyer's shop account instead. */
-  async #prefersAccount(append: NumberedAppend, { suppressions }: PeopleChecks): Promise<boolean> {
-    const { contact, ownEmail = '' } = append.person!;
-    if (contact === undefined) return false;
-    // An account without an email address borrows the contact address.
-    if (this.#identifies) return true;
-    // Storing a gift under the address of a removed friend would bring that friend back.
-    return ownEmail !== '' && (await suppressions.isContactRemoved(append));
+    // A sale with a contact address is looked up by its buyer's shop account.
+    return wanted
+      .filter((_, at) => !screenings[at]!.keptOutAs)
+      .map((appends) => (appends[0]!.person!.contact === undefined ? appends : forAccount(appends)));
   }
 
   /** Step 2. Finds the candidates for each record in the store. */
-  async #lookUp(window: readonly NumberedAppend[][]): Promise<Candidates> {
-    await this.#globalIds?.applyTo(window);
+  async #lookUp(ids: IdScheme, window: readonly NumberedAppend[][]): Promise<Candidates> {
+    await this.#globalIds.applyTo(window);
     // Wait for the writes in flight. A lookup could otherwise find half of a record, and results would vary.
     await this.#next.settle();
-    await replaceLocalIds(window, this.#streams, this.#identifies);
-    const candidates = await this.#ids.lookUp(window);
+    await replaceLocalIds(window, this.#streams);
+    const candidates = await ids.lookUp(window);
     // A corrected address may belong to another record of the window.
     const isMended = await this.#contacts?.mend(candidates);
     const rewritten = withLocalContacts(window, candidates);
-    return isMended || rewritten !== window ? await this.#ids.lookUp(rewritten) : candidates;
+    return isMended || rewritten !== window ? await ids.lookUp(rewritten) : candidates;
   }
 
   /** Step 3. Rejects a record if no customer fits, or if only a removed person's address leads to one. */
@@ -223,20 +227,21 @@ export class ResolveStage implements ImportTarget {
       else resolved.push({ record, evidence: evidence[at]!, resolution });
       if (record.failure !== undefined) rejected.set(record, record.failure);
     }
-    for (const record of (await this.#people?.suppressions.matchedByRemovedAddress(resolved)) ?? [])
+    for (const record of await this.#people.suppressions.matchedByRemovedAddress(resolved))
       if (!rejected.has(record)) rejected.set(record, 'suppressed');
     return { resolved, rejected };
   }
 
   /** Step 4. Returns the records to send, and reports the others in file order. */
   async #assign(
+    ids: IdScheme,
     records: readonly PersonRecord[],
     { resolved, rejected }: Choices,
   ): Promise<AssignedRecord[]> {
     const wanted = new Set(this.#upToStop(records, rejected));
     const accepted = resolved.filter(({ record }) => wanted.has(record) && !rejected.has(record));
     const outcomes = new Map<PersonRecord, Outcome>(rejected);
-    for (const [at, outcome] of (await this.#ids.assign(accepted, resolved)).entries())
+    for (const [at, outcome] of (await ids.assign(accepted, resolved)).entries())
       outcomes.set(accepted[at]!.record, outcome);
 
     const assigned: AssignedRecord[] = [];
@@ -255,9 +260,7 @@ export class ResolveStage implements ImportTarget {
     const records = all.filter(({ appends }) => !this.#isAfterStop(appends));
     const badAt = records.findIndex((record) => rejected.get(record) instanceof RingfoldError);
     if (badAt < 0 || this.#badLines.keepsGoing) return records;
-    if (this.#identifies) return records.slice(0, badAt + 1);
-    // A JSON array may have many records on one line. Without `--identify`, the rest of that line is still imported.
-    return records.filter(({ appends }) => !isAfter(appends, records[badAt]!.appends[0]));
+    return records.slice(0, badAt + 1);
   }
 
   /** Step 5. A record that `identify` has accepted is known not to belong to a removed person. */
@@ -267,14 +270,14 @@ export class ResolveStage implements ImportTarget {
       if (clearance === undefined) {
         for (const append of appends) await this.#sendUnlessRemoved(append);
       } else {
-        this.#people!.suppressions.admit(appends[0]!.record, clearance);
+        this.#people.suppressions.admit(appends[0]!.record, clearance);
         for (const append of appends) await this.#sendAppend(append);
       }
     }
   }
 
   #sendUnlessRemoved(append: NumberedAppend): Promise<void> | undefined {
-    const needsCheck = this.#people?.suppressions.needsCheck(append);
+    const needsCheck = this.#people.suppressions.needsCheck(append);
     if (needsCheck instanceof Promise) return needsCheck.then(() => this.#sendUnlessRemoved(append));
     if (!needsCheck) return this.#sendAppend(append);
     if (this.#unchecked.add(append)) return undefined;
@@ -284,7 +287,7 @@ export class ResolveStage implements ImportTarget {
   async #checkAndSend(): Promise<void> {
     const records = this.#unchecked.take().filter((appends) => !this.#isAfterStop(appends));
     if (records.length === 0) return;
-    const { suppressions } = this.#people!;
+    const { suppressions } = this.#people;
     const answers = await suppressions.ask(records);
     for (const [at, appends] of records.entries()) {
       if (this.#isAfterStop(appends)) return;
@@ -294,13 +297,13 @@ export class ResolveStage implements ImportTarget {
   }
 
   #sendAppend(append: NumberedAppend): Promise<void> | undefined {
-    this.#exported?.add(append);
+    this.#exported.add(append);
     return this.#next.add(this.#payers.withFirstPayer(append));
   }
 
   async #drop(appends: readonly NumberedAppend[]): Promise<void> {
     this.#result.suppressed.add(appends);
-    await this.#formerBuyers?.add(appends);
+    await this.#formerBuyers.add(appends);
     await this.#optOuts?.addDropped(appends);
   }
 
@@ -313,35 +316,12 @@ export class ResolveStage implements ImportTarget {
   }
 }
 
-function idSchemeFor(parts: Parts, { identify, source, asOf, onRemoved }: Options): IdScheme {
-  const { client, people, callOptions, streams, badLines } = parts;
-  const { remarks } = parts.result;
-  if (client === undefined || people === undefined) return new DefaultIds(remarks);
-  const { identities } = people;
-  const finder = new EvidenceFinder(client, callOptions, streams, remarks);
-  if (identify === true) {
-    const identifiers = new IdentifierLookup(identities, streams, remarks, source, asOf);
-    return new OpaqueIds({
-      identities,
-      identifiers,
-      finder,
-      remarks,
-      onRemoved,
-      asOf,
-      keepsGoing: badLines.keepsGoing,
-    });
-  }
-  const addresses = new AddressClaims(identities, streams, remarks, asOf !== undefined);
-  return new DefaultIds(remarks, { finder, addresses });
-}
-
 /** Creates the clients for identities and removals, which this stage shares with the stage that writes. */
 export function peopleChecks(
-  client: Client,
+  client: IdentifyingClient,
   callOptions: CallOptions,
-  result: ResolveResult,
   { source, dryRun, asOf }: Options,
 ): PeopleChecks {
   const identities = new Identities(client, callOptions, dryRun === true);
-  return { identities, suppressions: new Suppressions(identities, result.remarks, source, asOf) };
+  return { identities, suppressions: new Suppressions(identities, source, asOf) };
 }

@@ -6,17 +6,20 @@ import { lruCache } from '../lru-cache.js';
 
 const CUSTOMERS_REMEMBERED_MAX = 200_000;
 
+/** The calls with which an import finds persons. */
+export type IdentifyingClient = Pick<Client, 'identify' | 'person' | 'get'>;
+
 /**
  * Gives a retried `identify` the result that its first attempt had. The retry finds the customer and the links that
  * the first attempt has created, and reports neither. So this compares the person before and after the call, as
  * write/retried-writes.ts does for streams.
  */
 export class RetriedIdentify {
-  readonly #client: Client;
+  readonly #client: IdentifyingClient;
   /** The customers that earlier calls have returned. */
   readonly #identifiedIds = lruCache<true>(CUSTOMERS_REMEMBERED_MAX);
 
-  constructor(client: Client) {
+  constructor(client: IdentifyingClient) {
     this.#client = client;
   }
 

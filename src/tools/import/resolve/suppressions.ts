@@ -18,12 +18,9 @@ import { type Screening, screenSale } from '../../../core/shop/sales/screen-sale
 import { namesOfPaidOrders } from '../../../core/shop/sales/suppression-names.js';
 import { accountNameOf, vendorNumber } from '../../../core/shop/vendor-customer-numbers.js';
 import { vendorOf } from '../../../core/shop/vendors.js';
-import { counted } from '../../../lib/text/printable.js';
 import { accountOf, payerOf } from '../../../sources/person.js';
-import type { Remark } from '../../../sources/remark.js';
 import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
-import type { Remarks } from '../report/remarks.js';
 import type { ResolvedRecord } from './candidate-customers.js';
 import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identity-calls.js';
 import { hasRecord } from './known-customer.js';
@@ -32,25 +29,17 @@ import { idOf, isGuestId, occurrenceOf, type PersonRecord, personOf } from './pe
 /** How often a cluster without identifiers is asked again, because its first removal may happen during the import. */
 const PROBE_INTERVAL_MS = 100;
 
-const NUMBER_NOT_CHECKED: Remark = {
-  code: 'number-not-checked',
-  text: (count) =>
-    `${counted(count, 'record')} of new customers had only a Shopify customer number. That identifies a removed person ` +
-    'only if the removal could tell whose number it is. If you have removed persons, check these records.',
-};
-
 /** Shows that a record has passed the check for removed persons. */
 export interface Clearance {
   /** The time of the latest removal that the check has seen for this person, or 0. */
   readonly followsRemovalAtMs: number;
-  /** With `--identify`: gives the customer its identifiers again after a removal, unless its person is suppressed. */
+  /** Gives the customer its identifiers again after a removal, unless its person is suppressed. */
   readonly identifyAgain?: () => Promise<'identified' | 'suppressed'>;
 }
 
 /** Decides whether a record belongs to a removed person. */
 export class Suppressions {
   readonly #identities: Identities;
-  readonly #remarks: Remarks;
   readonly #source: string;
   readonly #asOfMs: number | undefined;
   readonly #clearances = new WeakMap<SourceRecord, Clearance>();
@@ -58,10 +47,9 @@ export class Suppressions {
   #hasIdentities: boolean | undefined;
   #probeAtMs = 0;
 
-  constructor(identities: Identities, remarks: Remarks, source: string, asOf?: Date) {
+  constructor(identities: Identities, source: string, asOf?: Date) {
     this.#asOfMs = asOf?.getTime();
     this.#identities = identities;
-    this.#remarks = remarks;
     this.#source = source;
   }
 
@@ -108,11 +96,6 @@ export class Suppressions {
     return (await this.#screen(report)).keptOutAs !== undefined;
   }
 
-  /** Whether the contact address of a sale belonged to a removed person. */
-  async isContactRemoved(append: NumberedAppend): Promise<boolean> {
-    return (await this.#removalOf({ email: append.person!.contact })) > 0;
-  }
-
   /**
    * Finds the records of a removed person that were matched to another customer only by their email address. That
    * customer is not suppressed, so `drops` would let the records through.
@@ -154,9 +137,7 @@ export class Suppressions {
    * @param answer what `ask` has returned for the record
    */
   async drops(appends: readonly NumberedAppend[], answer: Answer | undefined): Promise<boolean> {
-    if (await this.#isRemoved(appends, answer)) return true;
-    if (isUnknownNumber(appends[0]!, answer)) this.#remarks.add(NUMBER_NOT_CHECKED, appends[0]!);
-    return false;
+    return await this.#isRemoved(appends, answer);
   }
 
   /** Like `drops`, for a record that the node has refused because its customer was removed. */
@@ -286,13 +267,4 @@ function namesOf(appends: readonly NumberedAppend[]): string[] {
   if (appends.some(isSale)) return [];
   const isAccount = vendorOf(vendor).numbers === 'site' && number !== '';
   return isAccount ? [accountNameOf(vendorNumber(vendor!, source, number), occurrenceOf(appends).atMs)] : [];
-}
-
-/**
- * Whether the record has only a Shopify customer number that finds nobody. It may still be a removed person's, because
- * a removal suppresses a number only if it knows whose it is.
- */
-function isUnknownNumber({ person, customerId }: NumberedAppend, answer: Answer | undefined): boolean {
-  if (person === undefined || person.isIdChosen || accountOf(person) === undefined) return false;
-  return customerId === person.number && person.phone === '' && holderIdOf(answer) === '';
 }

@@ -1,10 +1,12 @@
 import type { AppendItem, CallOptions, Client } from '../../../client/types.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { customer } from '../../../core/shop/customer.js';
+import { isJunkEmail } from '../../../core/shop/email-address.js';
 import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
 import { counted } from '../../../lib/text/printable.js';
 import { statementIn } from '../compare/lists/row-statement.js';
 import type { Connection, ImportStore } from '../import-store.js';
+import type { IdentifyingClient } from '../resolve/retried-identify.js';
 import { type CheckedStore, DryRunStore } from './dry-run-store.js';
 
 /** Stands in for the node when a dry run reaches none. It has the built-in model and no customers. */
@@ -29,6 +31,25 @@ const EMPTY_STORE: CheckedStore = {
   }),
   person: async () => undefined,
   readableModel: async () => ({ account: '', aggregates: [] }),
+};
+
+/** Like `EMPTY_STORE`, for the calls about persons. Everybody is new, and a placeholder names nobody. */
+const NO_PEOPLE: IdentifyingClient = {
+  async identify({ customerId, email }) {
+    if (!customerId && email && isJunkEmail(email)) {
+      const message = `the email identifier ${JSON.stringify(email)} is a placeholder or malformed, and nothing else names the customer`;
+      throw new RingfoldError('INVALID_ARGUMENT', message, { details: { reason: 'junk' } });
+    }
+    return {
+      status: 'created',
+      customerId: customerId ?? '',
+      linked: [],
+      refusals: [],
+      hasIdentities: false,
+    };
+  },
+  person: async () => undefined,
+  get: async () => ({ status: 'not_found', sessionToken: '' }),
 };
 
 /** How long a dry run waits for a node, unless `--deadline` is given. */
@@ -64,6 +85,10 @@ export class DryRun {
   storeFor(cluster: CheckedStore | undefined, callOptions: CallOptions): ImportStore {
     this.#store = new DryRunStore(cluster ?? EMPTY_STORE, callOptions);
     return this.#store;
+  }
+
+  peopleFor(client: Client | undefined): IdentifyingClient {
+    return client ?? NO_PEOPLE;
   }
 
   get warnings(): string[] {
