@@ -101,6 +101,10 @@ function remedyFor({ kind, reason }: ListedRefusal): string {
   const link = '`ringfold link CUSTOMER HELD-BY`';
   if (reason === 'shared-number')
     return `An import has stored a number under two persons. If they are one, run ${link}.`;
+  if (reason === 'same-order')
+    return `The order counts for HELD-BY, and the copy of CUSTOMER is voided. If they are one person, run ${link}.`;
+  if (reason === 'maybe-same-order')
+    return `The records do not prove that the two orders are one, so both count. If the buyers are one person, run ${link}.`;
   if (reason === 'address-passed-on')
     return `An address has passed from CUSTOMER to HELD-BY, who are kept apart. If they are one person, run ${link}.`;
   if (reason === 'address-reused' && kind === 'email')

@@ -67,6 +67,8 @@ const REASONS: Readonly<Record<ListedRefusal['reason'], string>> = {
   'different-addresses': 'two users have different addresses',
   'shared-contact': 'only a contact or a device joins them',
   'shared-number': 'an import has stored the number under both',
+  'same-order': 'two sources have it; it counts once',
+  'maybe-same-order': 'two sources may have it; it counts twice',
 };
 
 export function reasonText({ kind, reason }: Pick<ListedRefusal, 'kind' | 'reason'>): string {

@@ -29,4 +29,8 @@ export const REVIEW_REASONS = [
   'shared-contact',
   // A vendor's number leads to two persons. The row stays if an order was stored under its contact address.
   'shared-number',
+  // Two sources have one order for two persons. It counts for the holder alone.
+  'same-order',
+  // Two sources may have one order for two persons, but their records do not prove it. It counts for both.
+  'maybe-same-order',
 ] as const;

@@ -16,7 +16,7 @@ import type { FeatureCalls } from './reserved-streams.js';
  * Other customers with a report's order number or payment id that are compared with it. Past this limit, the answer has
  * the warning `common-id`.
  */
-const HOLDERS_PER_KEY_MAX = 32;
+export const HOLDERS_PER_KEY_MAX = 32;
 
 interface SearchParts {
   readonly calls: Pick<FeatureCalls, 'find' | 'findReachable'>;
@@ -158,6 +158,6 @@ export function isUnreachable(thrown: unknown): thrown is RingfoldError {
  * Whether the built-in index of this name is in use. A custom index of the same name is ignored, because it may have
  * any keys.
  */
-function hasBuiltInIndex({ model }: SearchParts, name: string): boolean {
+export function hasBuiltInIndex({ model }: Pick<SearchParts, 'model'>, name: string): boolean {
   return model.indexes.some((index) => index.name === name && isBuiltInViewVersion(index.version));
 }

@@ -11,6 +11,7 @@ import { withPresumedLinks } from '../identity/presumed-links.js';
 import type { IdentityServices } from '../identity/services.js';
 import { identifierOf, numberedCustomers } from '../identity/vendor-number-lookup.js';
 import { doubtfulLinks } from './doubtful-links.js';
+import { ordersInReview } from './orders-in-review.js';
 
 const CACHED_PERSONS_MAX = 100;
 const NUMBERS_PER_MESSAGE = 1000;
@@ -22,6 +23,7 @@ export async function* listRefusals(
 ): AsyncIterable<ListedRefusal[]> {
   if (await services.hiddenIds.load(context)) yield* listedInIdentities(services, context);
   yield* sharedNumbers(services, context);
+  yield* ordersInReview(services, context);
 }
 
 async function* listedInIdentities(

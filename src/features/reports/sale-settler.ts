@@ -31,6 +31,7 @@ import { waitingForIndexes } from '../base/wait-for-index.js';
 import { IDENTITY_LIMITS } from '../identity/limits.js';
 import { entryFieldsOf, isSaleMark, type Mark, type SaleMark, type TaskOf } from '../identity/sale-marks.js';
 import { entriesHeldBy } from '../identity/sales-for-removal.js';
+import type { StoredRange } from '../profiles/checked-writes.js';
 import { retractNames } from './billing-names.js';
 import { finishAccountClaim } from './imported-account.js';
 import { SaleMoves } from './sale-moves.js';
@@ -101,6 +102,10 @@ export class SaleSettler {
       await marks.add(customerId, marks.create({ kind: 'sale', ...entryFieldsOf(entry), before }), context);
     }
     return blocked.filter((sale) => concerns(sale, customerId));
+  }
+
+  voidAppendedCopies(customerId: string, appended: StoredRange, context: CallContext): Promise<void> {
+    return this.#streamsOfSale(context).voidAppendedCopies(customerId, appended);
   }
 
   /** Retracts the billing names of the sales that an import has moved away. An import itself only appends. */

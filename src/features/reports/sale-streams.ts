@@ -4,9 +4,10 @@ import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '..
 import { writingModel } from '../../core/model/rollout.js';
 import { unlessConflict } from '../../core/retry-budget.js';
 import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
-import { decide } from '../../core/shop/sales/decide.js';
-import { asOneAppend, type Decision, type Refusal } from '../../core/shop/sales/decision.js';
+import { decide, repairsOfAppend } from '../../core/shop/sales/decide.js';
+import { asOneAppend, type Decision, type Refusal, type Target } from '../../core/shop/sales/decision.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
+import { placesOrder } from '../../core/shop/sales/match-orders.js';
 import { routeReport } from '../../core/shop/sales/namesakes.js';
 import { type Buyer, type Holder, hasSaleOf } from '../../core/shop/sales/order-holders.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
@@ -16,6 +17,7 @@ import type { CustomerLocks } from '../base/admission/customer-locks.js';
 import { ANY, appendWith, unchanged } from '../base/reserved-streams.js';
 import { saleEventOf } from '../base/sale-event.js';
 import { type Mark, type Marks, streamOfMark } from '../identity/sale-marks.js';
+import type { StoredRange } from '../profiles/checked-writes.js';
 import type { SalesParts } from './dependencies.js';
 import type { NewBuyerWrite } from './new-buyer-write.js';
 import type { StreamLedger, StreamLedgers } from './stream-ledgers.js';
@@ -200,17 +202,40 @@ export class SaleStreams {
     );
   }
 
-  #decide({ customerId, ledger, isTruncated }: StreamLedger, given: Report): Decision {
+  /** Voids the orders of a plain append that the customer has from a source too. */
+  async voidAppendedCopies(customerId: string, { firstRevision, lastRevision }: StoredRange): Promise<void> {
+    const voidNext = async (guards: RemovalGuards) => {
+      const stream = await this.read(customerId);
+      const { ledger } = stream;
+      const { all } = ledger.index;
+      const appended = all.slice(all.findLastIndex(({ first }) => first.revision < firstRevision) + 1);
+      for (const entry of appended.filter((one) => placesOrder(one) && one.first.revision <= lastRevision)) {
+        const repairs = repairsOfAppend(ledger, entry, this.#targetOf(stream));
+        if (repairs.length === 0) continue;
+        const stored = await this.#append(stream, repairs, guards, {});
+        return stored && (stored.filteredEvents ? 'done' : 'voided');
+      }
+      return 'done';
+    };
+    for (let count = firstRevision; count <= lastRevision; count++)
+      if ((await this.untilStored(() => customerId, voidNext)) === 'done') return;
+  }
+
+  #decide(stream: StreamLedger, given: Report): Decision {
+    const { report, warning } = routeReport(stream, given);
+    const decision = decide(stream.ledger, report, this.#targetOf(stream));
+    if (warning !== undefined) decision.lines[0]!.warnings.add(warning);
+    return decision;
+  }
+
+  #targetOf({ customerId, isTruncated }: StreamLedger): Target {
     const { model, clock } = this.parts;
-    const { report, warning } = routeReport({ customerId, ledger }, given);
-    const decision = decide(ledger, report, {
+    return {
       customerId,
       nowMs: clock.nowMs(),
       supports: (type) => writingModel(model).aggregate(CUSTOMER).eventVersions.has(type),
       isPartial: isTruncated,
-    });
-    if (warning !== undefined) decision.lines[0]!.warnings.add(warning);
-    return decision;
+    };
   }
 
   async #append(

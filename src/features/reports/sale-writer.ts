@@ -14,9 +14,10 @@ import {
 } from '../../core/shop/sales/buyer-names.js';
 import type { Decision } from '../../core/shop/sales/decision.js';
 import type { Move } from '../../core/shop/sales/moves-between-customers.js';
-import { hasOrderOf } from '../../core/shop/sales/order-holders.js';
+import { hasLostOrderOf, hasOrderOf } from '../../core/shop/sales/order-holders.js';
 import { planSale, type SalePlan } from '../../core/shop/sales/plan-sale.js';
-import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
+import { type NewSaleEvent, type Report, STATING_EVENTS } from '../../core/shop/sales/report.js';
+import { searchKeysOf } from '../../core/shop/sales/search-keys.js';
 import { mainEntryAt, possessionOf } from '../../core/shop/sales/stored-sale.js';
 import { CustomerLocks } from '../base/admission/customer-locks.js';
 import {
@@ -24,6 +25,7 @@ import {
   isUnreachable,
   NO_SEARCH,
   searchHolders,
+  searchSale,
 } from '../base/find-customers-by-index.js';
 import { entryFieldsOf, type Mark, Marks } from '../identity/sale-marks.js';
 import type { SalesParts } from './dependencies.js';
@@ -38,7 +40,7 @@ import {
   type Stored,
   type WriteParts,
 } from './sale-streams.js';
-import { settleInOrder } from './settlement.js';
+import { Settlement, settleInOrder } from './settlement.js';
 import { type StreamLedger, StreamLedgers } from './stream-ledgers.js';
 import type { SaleWarning } from './warnings.js';
 
@@ -73,6 +75,9 @@ interface Begun {
   readonly moves: SaleMoves;
   readonly mark: Mark | undefined;
 }
+
+/** Time that a tracked order waits for the search for its copies. Past this limit, the cluster finishes it later. */
+const TRACKED_SEARCH_MS_MAX = 1000;
 
 const NOTHING_STORED = { refusal: undefined, events: [], warnings: [], appended: undefined };
 
@@ -176,9 +181,45 @@ class SaleWrite {
     if (this.#search.missing !== undefined) throw this.#search.missing;
     for (const step of plan.repairs ?? []) if (await begun.moves.repair(step)) this.#warn('mended');
     const hasMoved = end === 'stored' || end === 'overtaken';
-    if (this.#isTracked || (!hasMoved && !canBeFoundBy(stored, report)))
-      return end === undefined || end === 'stored';
-    return (await this.#isSearchUnchanged(plan.customerId)) && !hasMoved ? end === undefined : undefined;
+    if (!this.#isTracked && (hasMoved || canBeFoundBy(stored, report)))
+      if (!(await this.#isSearchUnchanged(plan.customerId)) || hasMoved) return undefined;
+    if (end !== undefined && end !== 'stored') return false;
+    const mayMerge = this.#isTracked ? await this.#isTrackedOrderShared(plan) : plan.mayMerge;
+    return !mayMerge || (await this.#merge());
+  }
+
+  /** Whether another customer has the number of a new tracked order. A retry asks again, and so finishes a failed attempt. */
+  async #isTrackedOrderShared({ customerId, report, warnings }: SalePlan): Promise<boolean> {
+    const { type, role } = report.lines[0]!;
+    if (type !== STATING_EVENTS.order || role !== undefined || warnings.includes('other-customer'))
+      return false;
+    const parts = this.#parts;
+    const deadlineMs = Math.min(this.#context.deadlineMs, parts.clock.monotonicMs() + TRACKED_SEARCH_MS_MAX);
+    const keys = { ...searchKeysOf(report), payments: [] };
+    const { customerIds, missing } = await searchSale(
+      parts,
+      keys,
+      { ...this.#context, deadlineMs },
+      'reachable',
+    );
+    if (missing !== undefined) throw missing;
+    return customerIds.some((id) => id !== customerId);
+  }
+
+  /** Brings the order together with another source's copy, if the records prove that. Returns whether that is finished. */
+  async #merge(): Promise<boolean> {
+    const { customerId } = this.#outcome!;
+    if (this.#marks.length === 0) await this.#markAfterwards();
+    const entry = mainEntryAt(this.#holder!, this.#request.report);
+    const settlement = new Settlement(this.#streams, entry, { before: 'held', mayVoid: false });
+    const blocked = await settlement.run();
+    const { keeperId } = settlement;
+    if (keeperId !== undefined) {
+      const warnings: SaleWarning[] = [keeperId === customerId ? 'moved' : 'other-customer'];
+      this.#record({ ...NOTHING_STORED, customerId: keeperId, warnings });
+    }
+    if (blocked !== undefined) this.#warn('not-moved');
+    return blocked === undefined;
   }
 
   /** Searches again. Returns whether the search is complete, and has found only customers that the last plan knew. */
@@ -223,7 +264,8 @@ class SaleWrite {
       candidates.map(({ stream }) => stream),
     );
     // A tracked message is marked afterwards, because its retry must make the same append.
-    const mark = !this.#isTracked && (missing || plan.moves.length > 0) ? this.#createMark() : undefined;
+    const hasMoreSteps = missing || plan.moves.length > 0 || plan.mayMerge;
+    const mark = !this.#isTracked && hasMoreSteps ? this.#createMark() : undefined;
     const isNameRedacted = candidates.some(({ stream, isLinked }) => isLinked && hasRedactedName(stream));
     const billingName = takesBillingName(plan, isNameRedacted) ? this.#request.billingName : undefined;
     const isNameLate = billingName !== undefined && mayJudgeCustomer(this.#parts.model);
@@ -279,6 +321,10 @@ class SaleWrite {
       streams.push(buyer);
       linkedIds.add(buyer.customerId);
     }
+    // A message follows its order to the customer with whose record it was merged.
+    if (this.#isTracked && streams.some((stream) => hasLostOrderOf(report, stream)))
+      for (const id of new Set((await searchHolders(this.#parts, report, this.#context)).customerIds))
+        if (!linkedIds.has(id)) streams.push(await this.#streams.read(id));
     return await this.#streams.candidates(report, streams, linkedIds);
   }
 
@@ -288,7 +334,7 @@ class SaleWrite {
     const ids = new Set(await otherBuyers());
     for (const { customerId } of known) ids.delete(customerId);
     const streams = await Promise.all([...ids].map((id) => this.#streams.read(id)));
-    return streams.filter((stream) => hasOrderOf(report, stream));
+    return streams.filter((stream) => hasOrderOf(report, stream) || hasLostOrderOf(report, stream));
   }
 
   async #storeMoves({ plan, stored, moves, mark }: Begun): Promise<MovesEnd> {
@@ -337,7 +383,7 @@ class SaleWrite {
   }
 }
 
-/** Tracked messages do not search, because they cannot take a sale from another person. */
+/** A tracked message cannot take a sale from another person, so it needs no search before it is stored. */
 async function searchFor(parts: WriteParts, report: Report, context: CallContext): Promise<HolderSearch> {
   if (report.entrance === 'tracking') return NO_SEARCH;
   return await searchHolders(parts, report, context, 'reachable');

@@ -3,7 +3,7 @@ import { isModelFault } from '../../core/model/model-fault.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { type Step, stepsOutOf } from '../../core/shop/sales/moves-between-customers.js';
-import { planSale } from '../../core/shop/sales/plan-sale.js';
+import { planMerge, planSale } from '../../core/shop/sales/plan-sale.js';
 import { best } from '../../core/shop/sales/rank.js';
 import type { Report } from '../../core/shop/sales/report.js';
 import {
@@ -66,6 +66,8 @@ export async function settleInOrder(
 
 /** Plans one stored sale as if its statement had just arrived, and stores the moves, until a plan has none. */
 export class Settlement {
+  /** The customer who has got the records of two sources. Undefined if nothing was merged. */
+  keeperId: string | undefined;
   readonly #streams: SaleStreams;
   readonly #mayVoid: boolean;
   #entry: LedgerEntry;
@@ -73,6 +75,8 @@ export class Settlement {
   /** Undefined until the marked copies of other customers are settled. */
   #laterIds: readonly string[] | undefined;
   #planCount = 0;
+  /** Whether so many customers have the order's number that it proves nothing. */
+  #isCommon = false;
   /** The steps of the last plan. */
   #open: Omit<BlockedSale, 'entry'> | undefined;
 
@@ -119,7 +123,8 @@ export class Settlement {
     );
     if (plan.isOutdated) return await this.#void(report, own, writer);
     const at = ({ customerId }: Step) => candidates.find((one) => one.customerId === customerId)!;
-    const moves = plan.moves.filter(({ moveOut }) => !isTakenBackByHand(at(moveOut).ledger, moveOut));
+    const planned = plan.moves.filter(({ moveOut }) => !isTakenBackByHand(at(moveOut).ledger, moveOut));
+    const moves = planned.length > 0 || this.#isCommon ? planned : planMerge(report, own, others);
     if (moves.length === 0) return true;
     // A sale counts once for linked customers, so it is finished even if a move between them is refused.
     const needed = moves.filter(({ moveIn, moveOut }) => !at(moveIn).isLinked || !at(moveOut).isLinked);
@@ -127,16 +132,18 @@ export class Settlement {
       stepsOut: needed.map(({ moveOut }) => moveOut),
       stepsIn: needed.map(({ moveIn }) => moveIn),
     };
-    return (await writer.store(moves)) === 'blocked' || undefined;
+    const end = await writer.store(moves);
+    if (moves !== planned && writer.hasMovedOut) this.keeperId = moves[0]!.moveIn.customerId;
+    return end === 'blocked' || undefined;
   }
 
   async #candidates(): Promise<Candidate[]> {
     const { parts, context } = this.#streams;
     const { customerId } = this.#entry;
     const report = statementOf((await this.#streams.read(customerId)).ledger, this.#entry);
-    const foundIds = (await searchHolders(parts, report, context)).customerIds.filter(
-      (id) => !this.#laterIds?.includes(id),
-    );
+    const { customerIds, hasMore } = await searchHolders(parts, report, context);
+    this.#isCommon = hasMore;
+    const foundIds = customerIds.filter((id) => !this.#laterIds?.includes(id));
     const { streams, linkedIds } = await parts.ledgers.readPerson(customerId, foundIds, context);
     return await this.#streams.candidates(report, streams, linkedIds);
   }

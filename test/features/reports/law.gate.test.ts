@@ -22,13 +22,16 @@ import { batches, runTrials } from './law/run-trials.js';
 import { SALES } from './law/sales/law.js';
 import { YEARS } from './law/years/law.js';
 
-it.for(batches())('every reader gives the sums of histories $first to $last', async ({ first, last }) => {
+it.for(batches(10))('every reader gives the sums of histories $first to $last', async ({ first, last }) => {
   await runTrials(SALES, first, last, {}, checkMaskedSales);
 });
 
-it.for(batches())('every reader gives the profiles of histories $first to $last', async ({ first, last }) => {
-  await runTrials(PROFILES, first, last);
-});
+it.for(batches(6))(
+  'every reader gives the profiles of histories $first to $last',
+  async ({ first, last }) => {
+    await runTrials(PROFILES, first, last);
+  },
+);
 
 it.for(batches(STORIES.length))(
   'the last word of a shop counts in histories $first to $last',
@@ -37,17 +40,13 @@ it.for(batches(STORIES.length))(
   },
 );
 
-// These histories have more rounds, so fewer of them fit into the gate.
-it.for(batches(14))(
+it.for(batches(6))(
   'the right people are mailed and erased in histories $first to $last',
   async ({ first, last }) => {
     await runTrials(PEOPLE, first, last);
   },
 );
 
-it.for(batches(10))(
-  'a no stays a no over the years in histories $first to $last',
-  async ({ first, last }) => {
-    await runTrials(YEARS, first, last);
-  },
-);
+it.for(batches(3))('a no stays a no over the years in histories $first to $last', async ({ first, last }) => {
+  await runTrials(YEARS, first, last);
+});

@@ -14,12 +14,23 @@ import {
   sourceGroupOf,
 } from './ledger-entry.js';
 import type { Sale } from './match-payments.js';
-import { itemsIn, moneyOfMajor, type OrderValue, orderValueOf } from './order-value.js';
+import { itemsIn, type OrderValue, orderValueOf } from './order-value.js';
 import { shares } from './payment-references.js';
 import { best } from './rank.js';
 import type { EntryKind } from './report.js';
 import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './source-totals.js';
-import { areEqual, isSameMoney, minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
+import {
+  areEqual,
+  isSameMoney,
+  minorIn,
+  minus,
+  moneyOfMajor,
+  NOTHING,
+  plus,
+  type Sums,
+  sumsOf,
+  total,
+} from './sums.js';
 import type { WarningCode } from './warnings.js';
 
 /** The right sum for one order, for its cancellation, or for all payments or all refunds of a sale. */

@@ -6,7 +6,7 @@ import { REDACTED } from '../../redaction.js';
 import type { Money, OrderItem } from '../customer-events.js';
 import type { Balance } from './balances.js';
 import { isAdHoc, isReversal, type LedgerEntry } from './ledger-entry.js';
-import { itemsEventOf, itemsIn, type OrderValue } from './order-value.js';
+import { itemsEventOf, itemsIn, latestKeyOf, type OrderValue } from './order-value.js';
 import { orderKey } from './payment-references.js';
 import { CORRECTING_EVENTS, isMoney, type NewSaleEvent, type SaleEvent, STATING_EVENTS } from './report.js';
 import { parseSaleData, rawSaleData } from './sale-data.js';
@@ -27,7 +27,7 @@ export function differenceEvents(balance: Balance, lacking: Sums, owner: LedgerE
 export function eventsUnderLatestNumber(balance: Balance, lacking: Sums, owner: LedgerEntry): NewSaleEvent[] {
   const { kind, value, entries } = balance;
   const isRenumbered =
-    kind === 'order' && owner.key === value?.winner?.key && entries.some(({ key }) => key !== owner.key);
+    kind === 'order' && entries.some(({ key }) => key !== owner.key) && owner.key === latestKeyOf(value!);
   const placements = isRenumbered ? placedEventsOf(entries) : [];
   const voids = placements.filter((event) => keyOf(event) !== owner.key).map(voidOf);
   const rest = voids.reduce((sums, event) => minus(sums, effectOf(event)), lacking);
@@ -70,7 +70,7 @@ export function moneyEvent(balance: Balance, amount: Money, owner: LedgerEntry):
 export function orderIdOf({ value }: Balance, owner: LedgerEntry): string | undefined {
   const placing = value?.order.placings.find(
     ({ events, key }) =>
-      key === (value.winner?.key ?? key) && events.some(({ type }) => type === 'order-placed'),
+      key === (latestKeyOf(value) ?? key) && events.some(({ type }) => type === 'order-placed'),
   );
   return (placing ?? owner).orderId;
 }

@@ -6,7 +6,7 @@ import {
   placementsVoidedBy,
   withItems,
 } from './balancing-events.js';
-import type { Decision, Target } from './decision.js';
+import { type Decision, ENTRIES_PER_SALE_MAX, type Target } from './decision.js';
 import type { Ledger } from './ledger.js';
 import {
   countedBy,
@@ -20,6 +20,7 @@ import {
 } from './ledger-entry.js';
 import { canBeEmbedded, hasOtherSums, lineEvents } from './line-events.js';
 import { exceedsMatchLimits } from './match-limits.js';
+import { placesOrder } from './match-orders.js';
 import { salesOf } from './match-payments.js';
 import { itemsIn, orderValueOf } from './order-value.js';
 import { hasOrder, matchesOf } from './possible-duplicates.js';
@@ -68,6 +69,35 @@ export function decide(ledger: Ledger, report: Report, target: Target): Decision
   return { lines: draft.decisions, repairs };
 }
 
+/**
+ * Returns the events that take back what a plain append has counted a second time: its order, and that order's payments
+ * and refunds. Returns none if the model lacks one of them.
+ */
+export function repairsOfAppend(ledger: Ledger, appended: LedgerEntry, target: Target): NewSaleEvent[] {
+  const around = ledger.index.around([appended], ENTRIES_PER_SALE_MAX) ?? [];
+  const isOfSource = (entry: LedgerEntry) =>
+    placesOrder(entry) && isActive(entry) && entry.entrance !== 'append';
+  if (target.isPartial || !around.some(isOfSource)) return [];
+  const sale = salesOf(around).find(({ orders }) =>
+    orders.some(({ placings }) => placings.includes(appended) && placings.some(isOfSource)),
+  );
+  const settlements = (sale === undefined ? [] : balancesOf(sale)).flatMap((balance) => {
+    const owner = balance.kind === 'order' ? balance.value?.winner : balance.entries.findLast(isActive);
+    const lacking = minus(balance.target, countedBy(balance.entries));
+    return owner ? { balance, owner, events: differenceEvents(balance, lacking, owner) } : [];
+  });
+  const repairs = settlements.flatMap(({ owner, events }) => events.map((event) => asRepair(event, owner)));
+  if (repairs.length === 0 || !repairs.every(({ type }) => target.supports(type))) return [];
+  const repair = ledger.orderTimes.repairAfter(repairs, voidsOf(settlements), target.nowMs);
+  return repair !== undefined && target.supports(NOTE_EVENT) ? [...repairs, repair] : repairs;
+}
+
+function voidsOf(settlements: readonly Omit<Settlement, 'drafted'>[]) {
+  return settlements.flatMap(({ balance, owner, events }) =>
+    placementsVoidedBy(events, balance.entries).map((placement) => ({ placement, owner })),
+  );
+}
+
 /** Returns the event that corrects the times of the first and last order after `events`, if they need one. */
 function timeRepairs(
   { orderTimes }: Ledger,
@@ -77,9 +107,7 @@ function timeRepairs(
   target: Target,
 ): NewSaleEvent[] {
   if (target.isPartial) return [];
-  const voids = settlements.flatMap(({ balance, owner, events }) => {
-    return placementsVoidedBy(events, balance.entries).map((placement) => ({ placement, owner }));
-  });
+  const voids = voidsOf(settlements);
   const repair = orderTimes.repairAfter(events, voids, target.nowMs);
   if (repair === undefined || !target.supports(NOTE_EVENT)) return [];
   if (voids.length === 0) draft.decisions[0]!.warnings.add('mended');

@@ -1,5 +1,6 @@
 import { CompactMultimap } from '../../../lib/collections/compact-multimap.js';
 import { isAdHoc, type LedgerEntry, sourceGroupOf } from './ledger-entry.js';
+import { internalIdReference } from './payment-references.js';
 import { isMoney } from './report.js';
 import { NEAREST_MAX, Timeline } from './timeline.js';
 
@@ -121,6 +122,9 @@ function keysOf(entry: LedgerEntry): string[] {
   for (const number of entry.numbers) keys.push(`order ${number}`);
   for (const reference of entry.references) keys.push(`reference ${reference}`);
   if (entry.internalId !== undefined) keys.push(entry.internalId);
+  // A message may name its order by the shop's internal id.
+  if (entry.entrance === 'tracking' && entry.kind === 'order' && entry.key !== undefined)
+    keys.push(internalIdReference(entry.key));
   const moment = momentKey(entry);
   if (moment !== undefined) keys.push(moment);
   return keys;

@@ -31,6 +31,7 @@
  * - `order-value.ts`, `source-totals.ts` and `balances.ts` compare what a sale is worth with what its events have
  *   counted.
  * - `plan-sale.ts` and `decide.ts` choose a writer's stream, and return the difference as events.
+ * - `copies-of-other-sources.ts` finds one order among the records that two sources have for unlinked customers.
  * - `sales-view.ts` lists a reader's orders, and the events that a person's fold skips or adds.
  */
 

@@ -7,14 +7,20 @@ import { groupBy } from '../../../lib/collections/group-by.js';
 import { sorted } from '../../../lib/collections/sorted.js';
 import { isShop } from '../vendors.js';
 import { isAdHoc, isManual, type LedgerEntry, timeApartMs } from './ledger-entry.js';
-import { areDistinctById, isDeleted, isSameById, shareAmount } from './order-identity.js';
+import {
+  areDistinctById,
+  isDeleted,
+  isSameById,
+  isSameCheckout,
+  SAME_CHECKOUT_WITHIN_MS,
+  shareAmount,
+} from './order-identity.js';
+import { internalIdReference } from './payment-references.js';
 import { best, compareRanks, type Rank } from './rank.js';
 import { Timeline } from './timeline.js';
 
 const DAY_MS = 24 * 60 * 60_000;
 export const SAME_ORDER_WITHIN_MS = 2 * DAY_MS;
-/** Times this close are better evidence than a total, which an edit may have changed. */
-const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
 /**
  * The longest time between two records of one payment. An invoice may be paid weeks after the order, but a subscription
  * charges the same amount again after four weeks.
@@ -81,7 +87,7 @@ export class Orders {
 
   #orderOfPlacing(placing: LedgerEntry): Order {
     const { internalId } = placing;
-    if (internalId === undefined) return this.#orderByNumber(placing);
+    if (internalId === undefined) return this.#orderOfTrackedId(placing) ?? this.#orderByNumber(placing);
     const withId = this.#byInternalId.get(internalId) ?? [];
     const same = withId.find(({ placings }) => placings.some((other) => isSameById(placing, other)));
     if (same !== undefined) return same;
@@ -90,6 +96,17 @@ export class Orders {
     order.isDoubtful ||= withId.some((other) => other !== order && other.placings.some(isOfShop));
     this.#byInternalId.set(internalId, [...withId, order].slice(-ORDERS_PER_ID_MAX));
     return order;
+  }
+
+  /** Returns the only order whose internal id a message may have in place of the number. */
+  #orderOfTrackedId(placing: LedgerEntry): Order | undefined {
+    if (placing.entrance !== 'tracking') return undefined;
+    const fits = ({ placings }: Order) => placings.some((other) => isSameCheckout(placing, other));
+    const [order, ...others] = new Set(
+      this.#byInternalId.get(internalIdReference(placing.key!))?.filter(fits),
+    );
+    const isNumberOfOther = this.#near(placing.numbers[0], placing).some((one) => one !== order && fits(one));
+    return others.length > 0 || isNumberOfOther ? undefined : order;
   }
 
   #orderByNumber(placing: LedgerEntry): Order {

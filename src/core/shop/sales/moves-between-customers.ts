@@ -26,14 +26,15 @@ export interface Move {
 /** Returns the entries of one customer that move with the order. */
 export function partsOfOrder(main: LedgerEntry, entries: readonly LedgerEntry[]): LedgerEntry[] {
   const copy = entries.find((entry) => isActiveCopy(entry, main));
-  if (copy === undefined) return [];
-  const order = orderOf(copy, entries)!;
+  // The new holder may have another order with this number, so each part says which order it belongs to.
+  return copy === undefined ? [] : partsOf(copy, orderOf(copy, entries)!, main.internalId);
+}
+
+export function partsOf(copy: LedgerEntry, order: Order, internalId = copy.internalId): LedgerEntry[] {
   const itemsEvent = itemsEventOf(orderValueOf(order));
   const data = { ...rawSaleData(copy.line.data), ...(itemsEvent && { items: itemsIn(itemsEvent) }) };
   // The order itself moves last. If the move is interrupted, the next report finds the remaining parts through it.
   const parts = order.entries.filter((entry) => entry !== copy && entry.move !== 'out' && !isManual(entry));
-  // The new holder may have another order with this number, so each part says which order it belongs to.
-  const internalId = main.internalId ?? copy.internalId;
   return [...parts, { ...copy, line: { ...copy.line, data } }].map((entry) =>
     entry.source === copy.source && entry.scope === 'order' ? { ...entry, internalId } : entry,
   );

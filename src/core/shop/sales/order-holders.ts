@@ -5,9 +5,9 @@ import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import type { Ledger } from './ledger.js';
 import { isActive, isAdHoc, isCharge, type LedgerEntry, timeApartMs } from './ledger-entry.js';
 import { placesOrder } from './match-orders.js';
-import { areDistinctById, isSameById, TIME_TOLERANCE_MS } from './order-identity.js';
+import { areDistinctById, isSameById, isSameCheckout, TIME_TOLERANCE_MS } from './order-identity.js';
 import { shares } from './payment-references.js';
-import { best } from './rank.js';
+import { best, compareRanks, type Rank } from './rank.js';
 import type { Report } from './report.js';
 import { entriesOf } from './report-draft.js';
 
@@ -44,6 +44,18 @@ export function hasOrderOf(report: Report, holder: Omit<Holder, 'isLinked'>): bo
   );
 }
 
+/** Whether the order that the report is about has left the customer. */
+export function hasLostOrderOf(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
+  return (
+    holder.ledger.hasMovesOut &&
+    hasEntry(
+      report,
+      holder,
+      (entry, main) => placesOrder(entry) && entry.move === 'out' && entry.key === main.key,
+    )
+  );
+}
+
 /** Whether the report's own source has stated its order or payment for the customer. */
 export function hasSaleOf(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
   return hasEntry(
@@ -56,9 +68,16 @@ export function hasSaleOf(report: Report, holder: Omit<Holder, 'isLinked'>): boo
 
 /**
  * Whether the report takes its order from this customer: the stored copy is not newer, and no common customer number
- * shows that the buyer is the same.
+ * shows that the buyer is the same. A stronger source's record keeps the order where it is.
  */
 export function isFormerBuyer(report: Report, holder: Omit<Holder, 'isLinked'>): boolean {
+  const keeps = (entry: LedgerEntry, main: LedgerEntry) =>
+    placesOrder(entry) &&
+    isActive(entry) &&
+    entry.key === main.key &&
+    outranks(entry, main) &&
+    (isShop(entry.source) || (entry.entrance !== 'append' && isSameCheckout(entry, main)));
+  if (hasEntry(report, holder, keeps)) return false;
   return hasEntry(report, holder, (entry, main) => {
     const number = main.line.metadata?.customerNumber;
     const isSameAccount = number !== undefined && entry.line.metadata?.customerNumber === number;
@@ -105,6 +124,7 @@ export function latestHolderOf(
   const dateAt = ({ entries }: Holding) => Math.max(...entries.filter(isOfSale).map(dateOf));
   // Break ties by customer id. Concurrent writers must choose the same customer, or each could undo the other's move.
   const latest = best(holders, (one) => [
+    main !== undefined && isOutranked(main, one),
     dateAt(one),
     -holders.filter(({ customerId }) => customerId < one.customerId).length,
   ])!;
@@ -135,6 +155,15 @@ function namesOtherBuyer(
   const [number, storedNumber] = [main, stored].map((entry) => entry?.line.metadata?.customerNumber);
   if (number !== undefined && storedNumber !== undefined) return number !== storedNumber;
   return named.hasCallerId === holder.hasCallerId && !shares([...named.addresses], [...holder.addresses]);
+}
+
+/** Of two sources with one order, the one of higher rank names the buyer. Their names break a tie. */
+export function rankOfSource(entry: LedgerEntry): Rank {
+  return [isShop(entry.source), isAdHoc(entry), entry.entrance !== 'tracking', entry.source];
+}
+
+export function outranks(one: LedgerEntry, other: LedgerEntry): boolean {
+  return one.source !== other.source && compareRanks(rankOfSource(one), rankOfSource(other)) > 0;
 }
 
 /** Whether a shop has stated the order and the report's source is no shop. Only a shop can then change the buyer. */

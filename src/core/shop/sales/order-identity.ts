@@ -10,12 +10,15 @@
  * Two shops can use the same short id. So without a shop's name or a site, the time, the buyer or the total must match
  * too. If a file gives such an order a new number, two of the three must match, even in a named shop.
  */
+import { UNDATED_AT_MS } from '../../undated-time.js';
 import { type LedgerEntry, timeApartMs } from './ledger-entry.js';
 import { internalIdIn, internalIdReference, isUnique } from './payment-references.js';
-import { isSameMoney } from './sums.js';
+import { isSameMoney, moneyOfMajor } from './sums.js';
 
 /** Times this close count as equal, because CSV exports round times to the minute. */
 export const TIME_TOLERANCE_MS = 60_000;
+/** Times this close are those of one checkout. They are better evidence than a total, which an edit may have changed. */
+export const SAME_CHECKOUT_WITHIN_MS = 5 * 60_000;
 /** A file may have been read in the wrong time zone. */
 export const ZONE_DIFFERENCE_MS_MAX = 14 * 60 * 60_000;
 
@@ -26,6 +29,20 @@ export function isDeleted({ line }: LedgerEntry): boolean {
 export function shareAmount(one: LedgerEntry, other: LedgerEntry): boolean {
   if (isSameMoney(one.amount, other.amount)) return true;
   return one.amounts.some((amount) => other.amounts.some((another) => isSameMoney(amount, another)));
+}
+
+/** Like `shareAmount`, but a tracked total without a currency is read in the other entry's. */
+export function shareTotal(one: LedgerEntry, other: LedgerEntry): boolean {
+  const fits = ({ line: { open } }: LedgerEntry, { amounts }: LedgerEntry) =>
+    amounts.some((amount) => isSameMoney(amount, moneyOfMajor(open!.major!, amount.currency)));
+  if (one.line.open?.major !== undefined) return fits(one, other);
+  return other.line.open?.major === undefined ? shareAmount(one, other) : fits(other, one);
+}
+
+/** Whether two orders have had the same total, and both sources say that they were placed within minutes. */
+export function isSameCheckout(one: LedgerEntry, other: LedgerEntry): boolean {
+  const isClose = one.atMs !== UNDATED_AT_MS && timeApartMs(one, other) <= SAME_CHECKOUT_WITHIN_MS;
+  return isClose && shareTotal(one, other);
 }
 
 /**

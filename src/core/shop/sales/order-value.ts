@@ -2,8 +2,7 @@
 import { flatMap } from '../../../lib/collections/flat-map.js';
 import { groupBy } from '../../../lib/collections/group-by.js';
 import { sorted } from '../../../lib/collections/sorted.js';
-import { decimalsOf } from '../../../lib/numbers/money.js';
-import type { Money, OrderItem } from '../customer-events.js';
+import type { OrderItem } from '../customer-events.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import {
   countedBy,
@@ -22,7 +21,17 @@ import type { SaleEvent } from './report.js';
 import { parseSaleData } from './sale-data.js';
 import { adHocSums, latestOfEach } from './source-totals.js';
 import { storedReportOf } from './stored-report.js';
-import { effectOf, isSameMoney, minorIn, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
+import {
+  effectOf,
+  isSameMoney,
+  minorIn,
+  moneyOfMajor,
+  NOTHING,
+  plus,
+  type Sums,
+  sumsOf,
+  total,
+} from './sums.js';
 
 export interface OrderValue {
   readonly order: Order;
@@ -132,15 +141,11 @@ function cancelsTotal({ amount, customerId, first }: LedgerEntry, { placings, en
   return isSameMoney(before.amounts[0], amount);
 }
 
-/**
- * Converts major units to minor ones. It shifts the decimal point as text, because 1.005 × 100 < 100.5 in floating
- * point.
- */
-export function moneyOfMajor(major: number, currency: string): Money {
-  return {
-    amountMinor: Math.round(Number(`${major.toFixed(8)}e${decimalsOf(currency) ?? 0}`)) || 0,
-    currency,
-  };
+/** Returns the order's current number. A tracked message may have the shop's internal id instead, so it comes last. */
+export function latestKeyOf({ order, winner }: OrderValue): string | undefined {
+  if (winner?.entrance !== 'tracking') return winner?.key;
+  const others = order.placings.filter((entry) => entry.entrance !== 'tracking' && isActive(entry));
+  return (best(others, rankByDate) ?? winner).key;
 }
 
 export function itemsIn({ data }: { readonly data: unknown }): readonly OrderItem[] | undefined {

@@ -11,6 +11,7 @@
  * customer numbers differ. Otherwise an application and a webhook would take it from each other in turn.
  */
 import { buyerOf, chargesIn, isSameCharge, isUnproven } from './choose-payment-holder.js';
+import { haveCopies, isMergedInto, lineForKeeper, mergesOf } from './copies-of-other-sources.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import { isActive, isCharge, type LedgerEntry } from './ledger-entry.js';
 import {
@@ -44,6 +45,8 @@ export interface SalePlan extends Step {
   /** Repeats of earlier moves out, which have left a former buyer with the order's time. They may fail. */
   readonly repairs?: readonly Step[];
   readonly warnings: readonly WarningCode[];
+  /** If true, an unlinked customer may have the order from another source. Call `planMerge` once this plan is stored. */
+  readonly mayMerge?: boolean;
   /** If true, store nothing: the source has since given the order to a buyer who was removed. */
   readonly isOutdated?: boolean;
   /** If true, store nothing: the report has no internal id, and matches several orders. */
@@ -81,14 +84,13 @@ export function planSale(
   if (others.length === 0 && !own.ledger.hasMovesOut && !own.ledger.hasNamesakes) return unmoved;
   const fresh = entriesOf(report, { customerId: own.customerId, nowMs });
   const [main] = fresh as [LedgerEntry];
-  const byId = others.toSorted((one, other) => (one.customerId < other.customerId ? -1 : 1));
-  const found = [own, ...byId].map(
-    (holder): Holding => ({
-      ...holder,
-      entries: holder.ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? [],
-    }),
+  const found = holdingsOf(fresh, own, others);
+  // For this sale, the keeper of the person's merged order counts as linked.
+  const keeper = keeperIn(found, main);
+  const holdings = unlessAmbiguous(
+    main,
+    found.map((one) => (one === keeper ? { ...one, isLinked: true } : one)),
   );
-  const holdings = unlessAmbiguous(main, found);
   if (holdings === undefined) return { ...unmoved, isAmbiguous: true, warnings: ['ambiguous-order'] };
   const ownHolding = holdings[0]!;
   const earlier = holdings.with(0, {
@@ -112,17 +114,49 @@ export function planSale(
   if (formerHolders.some((from) => leavesCorrection(main, from))) warnings.push('correction-stays');
   if (isCharge(main) ? isUnproven(fresh, holder, holdings) : charges.hasUnproven)
     warnings.push('maybe-other-customer');
-  if (holder !== ownHolding && !holder.isLinked) warnings.push('other-customer');
+  const isKeeper = holder.customerId === keeper?.customerId;
+  if (holder !== ownHolding && (!holder.isLinked || isKeeper)) warnings.push('other-customer');
+  const given = isKeeper ? { ...report, lines: report.lines.map(lineForKeeper) } : report;
+  const held = [...holder.entries, ...fresh];
   const isRedirected = holder !== ownHolding && report.entrance === 'tracking';
   return {
     customerId: holder.customerId,
-    report: isRedirected ? { ...report, move: 'in' } : report,
+    report: isRedirected ? { ...given, move: 'in' } : given,
     moves: [...leaving.map((entry) => moveOf(entry, holder)), ...charges.moves],
     repairs: holdings
       .filter((one) => one !== holder && !formerHolders.includes(one))
       .flatMap((one) => timeRepairOf(main, one)),
     warnings,
+    mayMerge: holdings.some(
+      (one) => one !== holder && !(one.isLinked && holder.isLinked) && haveCopies(held, one.entries),
+    ),
   };
+}
+
+/**
+ * Returns the next moves that bring the stored records of two sources to one customer. Call it again once they are stored.
+ * @param own a customer who has the report
+ * @param others as for `planSale`. They must include every customer with the order's number.
+ */
+export function planMerge(report: Report, own: Holder, others: readonly Holder[]): Move[] {
+  const fresh = entriesOf(report, { customerId: own.customerId, nowMs: 0 });
+  return mergesOf(fresh[0]!, holdingsOf(fresh, own, others));
+}
+
+function holdingsOf(fresh: readonly LedgerEntry[], own: Holder, others: readonly Holder[]): Holding[] {
+  const byId = others.toSorted((one, other) => (one.customerId < other.customerId ? -1 : 1));
+  return [own, ...byId].map((holder) => ({
+    ...holder,
+    entries: holder.ledger.index.around(fresh, ENTRIES_PER_SALE_MAX) ?? [],
+  }));
+}
+
+/** Returns the unlinked customer into whose order the person's copy was merged. */
+function keeperIn(holdings: readonly Holding[], { source }: LedgerEntry): Holding | undefined {
+  const formers = holdings.filter(({ isLinked, ledger }) => isLinked && ledger.hasMovesOut);
+  return holdings.find(
+    (one) => !one.isLinked && formers.some(({ entries }) => isMergedInto(entries, one.entries, source)),
+  );
 }
 
 function timeRepairOf(main: LedgerEntry, former: Holding): Step[] {

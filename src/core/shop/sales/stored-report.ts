@@ -26,6 +26,7 @@ import { isKnownSource, sourceOf } from '../vendors.js';
 import { TRACKING_SOURCE } from '../write-keys.js';
 import { isDerivedId } from './derived-ids.js';
 import { defaultScope, type LedgerEntry } from './ledger-entry.js';
+import { mentionsIn } from './payment-references.js';
 import {
   entryKindOf,
   isMoney,
@@ -164,6 +165,17 @@ export function evidenceIn({
     deletedByMs,
     site,
   });
+}
+
+/** Returns the metadata that matches and sums need, and the sender's choice of destinations. */
+export function impersonalMetadata(metadata: Metadata = {}): Metadata {
+  const { description, productIds } = metadata;
+  const mentions = mentionsIn({ description }).map((number) => `order ${number}`);
+  return {
+    ...evidenceIn(metadata),
+    ...withoutAbsent({ productIds, description: mentions.join(', ') || undefined }),
+    ...storedChoices(metadata),
+  };
 }
 
 /**

@@ -48,7 +48,7 @@ export function entriesBefore(
 
 /** Whether a search can find other holders of the entry's sale: it is a source's order or a provider's charge. */
 export function canHaveOtherHolders(entry: LedgerEntry): boolean {
-  const isOrder = placesOrder(entry) && !isAdHoc(entry) && entry.entrance !== 'tracking';
+  const isOrder = placesOrder(entry) && !isAdHoc(entry);
   return entry.move !== 'out' && (isOrder || isCharge(entry));
 }
 

@@ -35,7 +35,7 @@ export const WARNINGS = {
   'other-customer':
     'The order or payment belongs to another customer, and counts there. If the two are one person, link them.',
   moved:
-    'This sale, or a part of it, was stored for another customer. It has moved to the buyer whom the source has named last.',
+    'This sale, or a part of it, was stored for another customer. It has moved to the buyer whom the shop, or else the source, has named last.',
   'correction-stays':
     'The order has moved to another buyer, but a correction that was appended by hand stays with the former one. Reverse it there, and append it for the new buyer.',
   'deletion-undated':

@@ -8,7 +8,6 @@ import { paymentKeysOf, REFERENCING_EVENTS } from '../../../../core/shop/sales/p
 import type { Report } from '../../../../core/shop/sales/report.js';
 import { searchKeysOf } from '../../../../core/shop/sales/search-keys.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
-import { WRITE_KEYS_STREAM } from '../../../../core/shop/write-keys.js';
 import { mapInBatches } from '../../../../lib/async/batches.js';
 import { type ImportStore, unlessRefused } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
@@ -54,7 +53,6 @@ export class OtherHolders {
   readonly #orders: IndexLookup;
   readonly #payments: IndexLookup;
   #allPayments: Promise<Map<string, readonly string[]>> | undefined;
-  #hasTracking: Promise<boolean> | undefined;
 
   constructor(store: ImportStore, callOptions: CallOptions) {
     this.#store = store;
@@ -67,18 +65,17 @@ export class OtherHolders {
   async of(wanted: readonly Wanted[], mayMove: boolean): Promise<Holders[]> {
     if (this.#orders.isEmpty && this.#payments.isEmpty)
       return wanted.map(() => ({ buyer: undefined, candidates: [] }));
-    // Skip the search for an undated custom file, which may have millions of lines, unless tracking may have stored its
-    // orders.
-    const isSearched = ({ report }: Wanted) => report.asOfMs !== undefined || isKnownSource(report.source);
-    if (!wanted.every(isSearched)) this.#hasTracking ??= this.#findWriteKeys();
-    const hasTracking = await this.#hasTracking;
+    // An undated custom file may have millions of lines, and may number each customer's orders from one.
+    const isPlain = ({ report }: Wanted) => report.asOfMs === undefined && !isKnownSource(report.source);
     const keys = wanted.map((one) =>
-      hasTracking || isSearched(one) ? searchKeysOf(one.report) : { orders: [], payments: [] },
+      isPlain(one) && this.#orders.isEmpty ? { orders: [], payments: [] } : searchKeysOf(one.report),
     );
     const byOrder = await this.#orders.find(keys.flatMap(({ orders }) => orders));
     const byPayment = await this.#findPayments(keys.flatMap(({ payments }) => payments));
-    const byKey = keys.map(({ orders, payments }) => [
-      ...orders.map((key) => byOrder.get(key) ?? []),
+    const byKey = keys.map(({ orders, payments }, at) => [
+      ...orders
+        .map((key) => byOrder.get(key) ?? [])
+        .filter((ids) => !(isPlain(wanted[at]!) && isCommon(ids))),
       ...payments.map((key) => byPayment.get(key) ?? []),
     ]);
     const found = byKey.map((ids, at) =>
@@ -137,15 +134,6 @@ export class OtherHolders {
     });
     this.isIncomplete = !isWhole;
     return customerIds;
-  }
-
-  async #findWriteKeys(): Promise<boolean> {
-    const { customerId, aggregateType: aggregate } = WRITE_KEYS_STREAM;
-    const [lookup] = await this.#store
-      .getMany([customerId], { ...this.#callOptions, aggregate })
-      .catch(() => [{ status: 'failed' }] as const);
-    // If the account may not read the write keys, assume that there are some.
-    return lookup?.status === 'failed' || lookup?.status === 'found';
   }
 
   async #personsOf(customerIds: readonly string[]): Promise<Map<string, Person | undefined>> {

@@ -16,9 +16,10 @@ import { isMisreadSale } from '../../../../core/shop/sales/misread-sale.js';
 import type { Move, Step } from '../../../../core/shop/sales/moves-between-customers.js';
 import { stepsOutOf } from '../../../../core/shop/sales/moves-between-customers.js';
 import { routedId, routeReport } from '../../../../core/shop/sales/namesakes.js';
-import { isFormerBuyer } from '../../../../core/shop/sales/order-holders.js';
+import { type Holder, isFormerBuyer } from '../../../../core/shop/sales/order-holders.js';
 import {
   nextStep,
+  planMerge,
   planSale,
   type SalePlan,
   type StepOutcome,
@@ -146,10 +147,11 @@ export class SalesBatch {
     );
     this.#submit(record, elsewhere, plan.customerId);
     const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
-    let step = nextStep(moves, 'report', isRefused ? 'failed' : 'stored');
-    while (step !== undefined) step = nextStep(moves, step, this.#addMoveStep(record, appends.at(-1)!, step));
-    if (!isRefused)
+    if (!isRefused) {
+      this.#addMoves(part, moves);
       for (const repair of plan.repairs ?? []) this.#addMoveStep(record, appends.at(-1)!, repair);
+      if (plan.mayMerge && !part.hasMore) this.#merge(part);
+    }
     const sale = elsewhere.length === 0 ? undefined : reportedSaleOf(record.report);
     if (sale !== undefined) this.namedSales.push({ customerId: first.customerId, sale });
     for (const code of ['maybe-other-customer', 'correction-stays'] as const)
@@ -164,7 +166,11 @@ export class SalesBatch {
     for (const submit of this.#postponed) submit();
   }
 
-  #planOf({ record, appends, candidates, buyer }: RecordPart): SalePlan {
+  #planOf(part: RecordPart): SalePlan {
+    return planSale(part.record.report, ...this.#holdersOf(part), this.#nowMs);
+  }
+
+  #holdersOf({ appends, candidates, buyer }: RecordPart): [own: Holder, others: Holder[]] {
     const holderOf = ({ customerId, isLinked, buyer }: Omit<Candidate, 'aggregate'>) => ({
       customerId,
       isLinked,
@@ -172,7 +178,23 @@ export class SalesBatch {
       ledger: this.#streamOf(customerId).ledger,
     });
     const own = holderOf({ customerId: appends[0]!.customerId, isLinked: true, buyer });
-    return planSale(record.report, own, candidates.map(holderOf), this.#nowMs);
+    return [own, candidates.map(holderOf)];
+  }
+
+  #addMoves({ record, appends }: RecordPart, moves: readonly Move[]): void {
+    let step = nextStep(moves, 'report', 'stored');
+    while (step !== undefined) step = nextStep(moves, step, this.#addMoveStep(record, appends.at(-1)!, step));
+  }
+
+  /** Each candidate may have a copy, and each round merges one. */
+  #merge(part: RecordPart): void {
+    for (const _ of part.candidates) {
+      const moves = planMerge(part.record.report, ...this.#holdersOf(part));
+      this.#addMoves(
+        part,
+        moves.filter((move) => this.#reserve(move)),
+      );
+    }
   }
 
   /** Stores the statement before the order leaves, so that an older one cannot bring it back. */

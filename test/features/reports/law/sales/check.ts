@@ -6,6 +6,7 @@ import { comparer, membersOf } from '../readers.js';
 import type { Trial } from '../trial.js';
 import { CURRENCIES, type History, sum } from './history.js';
 import { type OrderSums, rightSumsOf } from './oracle.js';
+import { unlinkedIdsOf } from './other-names.js';
 import type { Statement } from './statements.js';
 
 export interface SalesTrial extends Trial {
@@ -31,12 +32,15 @@ export async function defineSegments({ client }: TrackedShop): Promise<void> {
   });
 }
 
-/** One customer id for each person. Those who have only paid for others must be left with nothing. */
+/** One customer id for each person. Those who have only paid for others, or had a copy, must be left with nothing. */
 export function personsOf({ buyers, orders }: History): string[] {
   const payers = orders.flatMap(({ charges, buyer }) =>
     charges.map(({ email }) => email).filter((email) => !buyer.emails.includes(email)),
   );
-  return [...buyers.map(({ emails }) => emails[0]!), ...new Set(payers)];
+  return [
+    ...buyers.map(({ emails }) => emails[0]!),
+    ...new Set([...payers, ...orders.flatMap(unlinkedIdsOf)]),
+  ];
 }
 
 export async function check(shop: TrackedShop, trials: readonly SalesTrial[]): Promise<void> {

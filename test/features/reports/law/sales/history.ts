@@ -58,6 +58,8 @@ export interface Order {
   readonly versions: Version[];
   readonly charges: Charge[];
   cancelledAtMs?: number;
+  /** If the shop's records have one, then the tracked messages have it in place of the number. */
+  internalId?: number;
 }
 
 export interface History {

@@ -3,6 +3,7 @@ import { type Law, pickRounds, REPAIR_ROUND, ROUNDS, roundsOf } from '../trial.j
 import { check, defineSegments, personsOf, type SalesTrial } from './check.js';
 import { generateHistory } from './generate-history.js';
 import { END_MS, type History, isPaidByStranger } from './history.js';
+import { isOfUnlinked, withOtherNames } from './other-names.js';
 import { render } from './render.js';
 import { generateStatements, generateWebhooks, linksOf } from './statements.js';
 
@@ -14,13 +15,14 @@ function trialOf(index: number): SalesTrial {
   // Of four histories, one has webhooks beside the other entrances, and one has them instead.
   const others = index % 4 === 0 ? [] : generateStatements(history, random);
   const connected = index % 2 === 0 ? history.orders : [];
-  const statements = [
-    ...others,
-    ...connected.flatMap((order) => generateWebhooks(order, history, others, random)),
-  ];
+  const webhooks = connected.flatMap((order) => generateWebhooks(order, history, others, random));
+  const statements = withOtherNames(history, [...others, ...webhooks], random);
   const rounds = pickRounds(random);
   const planned = statements.flatMap((statement) =>
-    roundsOf(rounds, random).map((round) => ({ round, statement })),
+    // Two plain appends are two orders.
+    roundsOf(rounds, random)
+      .slice(0, statement.kind === 'append' ? 1 : undefined)
+      .map((round) => ({ round, statement })),
   );
   // Writers who race for unlinked customers may miss each other. The next report of the order repairs that.
   for (const order of history.orders.filter(isPaidByStranger)) {
@@ -30,6 +32,14 @@ function trialOf(index: number): SalesTrial {
       own.find(({ statement }) => statement.asOfMs === END_MS && !('charge' in statement)) ??
       own.findLast(({ statement }) => statement.kind === 'shop-webhook');
     if (last && new Set(racing).size < racing.length) planned.push({ ...last, round: REPAIR_ROUND });
+  }
+  // An import does not search again after it has written, so it may miss a copy that arrives at the same moment.
+  for (const order of new Set(statements.filter(isOfUnlinked).map(({ order }) => order))) {
+    const racing = planned.find(
+      ({ round, statement }) =>
+        ROUNDS[round] === 'at once' && statement.order === order && statement.kind === 'shop-row',
+    );
+    if (racing) planned.push({ ...racing, round: REPAIR_ROUND });
   }
   const importOptions = canIdentify(history) && random.chance(0.5) ? ['--identify'] : [];
   const deliveries = random.shuffled([

@@ -7,6 +7,7 @@ import {
   orderAt,
   refundsOf,
   returnsOf,
+  sum,
   sumUntil,
   type Transfer,
 } from './history.js';
@@ -33,6 +34,13 @@ export function render(statement: Statement, importOptions: readonly string[] = 
       return vendor === 'shopify'
         ? { kind: 'webhook', vendor, shop, topic: 'orders/updated', payload: shopifyOrder(order, asOfMs) }
         : { kind: 'webhook', vendor, shop, topic: 'order.updated', payload: wooCommerceOrder(order, asOfMs) };
+    case 'append': {
+      const { items, totalMinor: amountMinor } = orderAt(order, asOfMs);
+      const itemCount = sum(items.map(({ quantity }) => quantity));
+      const data = { orderId: order.number, itemCount, total: { amountMinor, currency: order.currency } };
+      const events = [{ type: 'order-placed', data, occurredAt: asOf }];
+      return { kind: 'append', customerId: statement.customerId, events };
+    }
     case 'charge-webhook':
       return stripeWebhook('charge.updated', stripeCharge(order, statement.charge, asOfMs), asOfMs);
     case 'dispute-webhook':
@@ -82,7 +90,7 @@ export function render(statement: Statement, importOptions: readonly string[] = 
     default: {
       const { kind: event, userId } = statement;
       const messageId = `${shop ?? 'main'}-${order.number}-${asOfMs}`;
-      const properties = { order_id: order.number, ...trackedProperties(statement) };
+      const properties = { order_id: order.internalId ?? order.number, ...trackedProperties(statement) };
       return {
         kind: 'message',
         route: 'track',
@@ -193,6 +201,7 @@ function wooCommerceOrder(order: Order, asOfMs: number): object {
   const paidStatus = now.refundedMinor === now.totalMinor ? 'refunded' : 'completed';
   const openStatus = now.paidMinor > 0 ? paidStatus : 'pending';
   return {
+    id: order.internalId,
     number: order.number,
     status: now.cancelledAtMs === undefined ? openStatus : 'cancelled',
     currency: order.currency,

@@ -22,6 +22,7 @@ export type Who = { readonly customerId: string } | { readonly email: string };
 export type Statement = { readonly order: Order; readonly asOfMs: number } & (
   | { readonly kind: 'shop-row'; readonly email: string }
   | { readonly kind: 'shop-webhook' }
+  | { readonly kind: 'append'; readonly customerId: string }
   | { readonly kind: 'provider-row' | 'charge-webhook' | 'dispute-webhook'; readonly charge: Charge }
   | {
       readonly kind: 'order-report';

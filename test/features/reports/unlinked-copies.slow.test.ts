@@ -1,0 +1,362 @@
+/** One order that two sources store for different customers, or under different ids, counts once. */
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { collect } from '../../support/collect.js';
+import { shopifyOrder, table } from '../../support/shop-exports.js';
+import { TrackedShop } from '../../support/tracked-shop.js';
+import { signed } from '../../support/vendor-deliveries.js';
+import { sqlAt } from '../../tools/sql.js';
+import { SimulatedShop, type Statement } from './simulated-shop.js';
+
+const PLACED_AT = '2024-10-01T12:00:00Z';
+const LATER = '2024-10-03T12:00:00Z';
+const SECRET = 'secret';
+const euros = (amount: number) => ({ amountMinor: 100 * amount, currency: 'EUR' });
+
+let shop: TrackedShop;
+let count = 1000;
+
+beforeAll(async () => {
+  shop = await TrackedShop.start();
+  for (const name of [undefined, 'north', 'south'])
+    await shop.connect(name ?? 'main', { vendor: 'woocommerce', shop: name }, SECRET);
+});
+afterAll(() => shop.close());
+
+function wooOrder(number: number, email: string, more = {}) {
+  return {
+    id: number,
+    number: String(number),
+    status: 'completed',
+    currency: 'EUR',
+    total: '50.00',
+    customer_id: 0,
+    billing: { email },
+    refunds: [],
+    date_created_gmt: PLACED_AT.slice(0, -1),
+    date_paid_gmt: PLACED_AT.slice(0, -1),
+    date_modified_gmt: PLACED_AT.slice(0, -1),
+    line_items: [{ name: 'Tea', sku: 'TEA', quantity: 1, total: '50.00' }],
+    ...more,
+  };
+}
+
+/** The ways in which a new order can arrive. The shop knows its buyer by `email`, and the application by `userId`. */
+function newOrder() {
+  const number = ++count;
+  const [userId, email] = [`user-${number}`, `buyer-${number}@example.com`];
+  const order = { id: String(number), currency: 'EUR', totalMinor: 5000, placedAt: new Date(PLACED_AT) };
+  const track = async (event: string, properties = {}, more = {}) => {
+    const message = {
+      event,
+      userId,
+      messageId: `${event} ${number}`,
+      timestamp: '2024-10-01T12:00:20Z',
+      properties: { order_id: String(number), total: 50, currency: 'EUR', ...properties },
+      ...more,
+    };
+    expect(await shop.post('track', message)).toMatchObject({ status: 200 });
+  };
+  const post = async (more = {}, key = 'main') => {
+    const delivery = signed('woocommerce', 'order.updated', wooOrder(number, email, more), SECRET);
+    expect(await shop.deliver(key, delivery)).toMatchObject({ status: 200 });
+  };
+  const report = (changes = {}, more = {}) =>
+    shop.client.report({
+      source: 'app',
+      customerId: userId,
+      asOf: new Date(PLACED_AT),
+      order: { ...order, ...changes },
+      ...more,
+    });
+  const importing = async (text: string, ...words: string[]) => {
+    const result = await shop.import(text, ...words);
+    expect(result, result.output).toMatchObject({ exitCode: 0 });
+  };
+  const ways = {
+    'a tracked user': () => track('Order Completed'),
+    'a tracked device': () => track('Order Completed', {}, { userId: undefined, anonymousId: `d-${number}` }),
+    'a message without a currency': () => track('Order Completed', { currency: undefined }),
+    'a report': () => report({ paidMinor: 5000 }),
+    'a webhook': () => post(),
+    'an export': () => importing(table([shopifyOrder(email, number, 50)])),
+    'a dated export': () => importing(table([shopifyOrder(email, number, 50)]), '--as-of', LATER),
+    "another program's report": () => report({}, { source: 'erp', customerId: undefined, email }),
+    'a file of events': () =>
+      importing(
+        JSON.stringify({
+          customerId: `file-${number}`,
+          type: 'order-placed',
+          occurredAt: PLACED_AT,
+          data: { orderId: String(number), itemCount: 1, total: euros(50) },
+        }),
+      ),
+  };
+  /** The customers who have the order, each with its net sales and payments in euros. */
+  const holders = async () => {
+    const ids = [String(number), `#${number}`].map((key) => collect(shop.client.find('order', key)));
+    const found: Record<string, number[]> = {};
+    for (const id of new Set((await Promise.all(ids)).flat().map(({ customerId }) => customerId))) {
+      const { orders, placed, paid, refunded, cancelled } = await shop.sums(id);
+      const address = Object((await shop.client.person(id))?.state).profile?.email;
+      if (orders || placed || paid || refunded || cancelled)
+        found[address === email || id === email ? 'buyer' : id.replace(`-${number}`, '')] = [
+          placed - Math.max(refunded, cancelled),
+          paid,
+        ];
+    }
+    return found;
+  };
+  const review = async () =>
+    (await collect(shop.client.identifiers.review()))
+      .filter(({ kind, value }) => kind === 'order' && value === String(number))
+      .map(({ reason }) => reason);
+  return { number, userId, email, track, post, report, ways, holders, review };
+}
+
+type Way = keyof ReturnType<typeof newOrder>['ways'];
+const bothOrders = (pairs: [Way, Way, object][]) =>
+  pairs.flatMap(([one, other, right]) => [[one, other, right] as const, [other, one, right] as const]);
+
+it.for(
+  bothOrders([
+    ['a tracked user', 'a webhook', { buyer: [50, 50] }],
+    ['a tracked device', 'a webhook', { buyer: [50, 50] }],
+    ['a message without a currency', 'a webhook', { buyer: [50, 50] }],
+    ['a tracked user', 'an export', { buyer: [50, 50] }],
+    ['a tracked user', "another program's report", { buyer: [50, 0] }],
+    ['a report', 'a webhook', { buyer: [50, 50] }],
+    ['a report', 'an export', { buyer: [50, 50] }],
+    ['a report', 'a dated export', { buyer: [50, 50] }],
+    ['a report', "another program's report", { buyer: [50, 50] }],
+    ['a report', 'a file of events', { file: [50, 50] }],
+    ['a file of events', 'a webhook', { buyer: [50, 50] }],
+  ]),
+)('counts an order once that comes by %s and then by %s', async ([first, second, right]) => {
+  const { ways, holders, review } = newOrder();
+  await ways[first]();
+  await ways[second]();
+  expect(await holders()).toEqual(right);
+  for (const repeated of [first, second]) {
+    await ways[repeated]();
+    expect(await holders()).toEqual(right);
+  }
+  expect(await review()).toEqual(['same-order']);
+});
+
+describe.for(['before', 'after'])("what the copy's source says %s the shop's record", (when) => {
+  async function around(shopsRecord: () => Promise<unknown>, other: () => Promise<unknown>) {
+    for (const step of when === 'before' ? [other, shopsRecord] : [shopsRecord, other]) await step();
+  }
+
+  it("counts for the shop's buyer, who gets none of the message's context", async () => {
+    const { ways, track, holders, email, userId } = newOrder();
+    const context = { ip: '192.0.2.7' };
+    await track('Order Completed', {}, { context });
+    await around(ways['a webhook'], () => track('Order Refunded', { total: 20 }, { context }));
+    await track('Order Refunded', { total: 20 }, { context });
+    expect(await holders()).toEqual({ buyer: [30, 50] });
+    const buyer = (await shop.client.person({ email }))!;
+    expect(buyer.customers.map(({ customerId }) => customerId)).not.toContain(userId);
+    expect(JSON.stringify(await shop.events(buyer.id))).not.toContain(context.ip);
+  });
+
+  it('takes a reported payment and its refund along', async () => {
+    const { ways, report, holders, number, userId } = newOrder();
+    await report();
+    const refund = { id: `re_${number}`, orderId: String(number), ...euros(20) };
+    await around(ways['a webhook'], async () => {
+      await report({ paidMinor: 5000 }, { asOf: new Date(LATER) });
+      await shop.client.report({ source: 'stripe', customerId: userId, asOf: new Date(LATER), refund });
+    });
+    expect(await holders()).toEqual({ buyer: [30, 50] });
+  });
+});
+
+it('ends the row of the review once the two are linked, and counts the order once for the person', async () => {
+  const { ways, review, userId, email, number } = newOrder();
+  await ways['a webhook']();
+  const { customerId, warnings } = await ways['a report']();
+  expect(customerId).toBe((await shop.client.person({ email }))!.id);
+  expect(warnings).toMatchObject([{ code: 'other-customer' }]);
+  await shop.client.link(userId, customerId!);
+  expect(await review()).toEqual([]);
+  expect(await shop.client.orders(userId)).toMatchObject([{ netSalesMinor: 5000, paidMinor: 5000 }]);
+  const sql = `select count(*)::int, sum(net_sales_minor)::int from orders where order_id = '${number}'`;
+  expect((await sqlAt(shop.node.address).rows(sql)).flat().map(Number)).toEqual([1, 5000]);
+});
+
+it("follows the shop when it gives the order to the copy's customer", async () => {
+  const { ways, report, holders, userId, number } = newOrder();
+  await report({}, { source: 'shopify', customerId: `first-${number}` });
+  await ways['a tracked user']();
+  await report({}, { source: 'shopify', customerId: userId, asOf: new Date(LATER) });
+  expect(await holders()).toEqual({ user: [50, 0] });
+});
+
+describe('two orders stay two', () => {
+  it('for two named shops, also if a message fits both', async () => {
+    const { post, ways, holders, review, number } = newOrder();
+    await post({}, 'north');
+    await post({ billing: { email: `other-${number}@example.com` } }, 'south');
+    expect(await review()).toEqual([]);
+    await ways['a tracked user']();
+    expect(Object.values(await holders()).map(([netSales]) => netSales)).toEqual([50, 50, 50]);
+    expect(await review()).toEqual(['maybe-same-order', 'maybe-same-order']);
+  });
+
+  it('but a report that names one of the shops joins its order', async () => {
+    const { post, report, holders, number } = newOrder();
+    await post({}, 'north');
+    await post({ billing: { email: `other-${number}@example.com` } }, 'south');
+    await report({ refundedMinor: 1000, paidMinor: 5000 }, { shop: 'north' });
+    const found = await holders();
+    expect([Object.keys(found).length, found.buyer]).toEqual([2, [40, 50]]);
+  });
+
+  it('if two users have tracked an order that fits', async () => {
+    const { track, ways, holders, review, number } = newOrder();
+    await ways['a tracked user']();
+    await track('Order Completed', {}, { userId: `rival-${number}`, messageId: `rival ${number}` });
+    await ways['a webhook']();
+    expect(await holders()).toEqual({ buyer: [50, 50], user: [50, 0], rival: [50, 0] });
+    expect(await review()).toEqual(['maybe-same-order', 'maybe-same-order']);
+  });
+
+  it.for([
+    ['another total', { totalMinor: 5001 }],
+    ['another currency', { currency: 'USD' }],
+    ['a time six minutes later', { placedAt: new Date('2024-10-01T12:06:00Z') }],
+    ['no time', { placedAt: undefined }],
+  ] as const)('if the report has %s', async ([, changes]) => {
+    const { ways, report, holders, review } = newOrder();
+    await ways['a webhook']();
+    await report(changes);
+    expect(Object.keys(await holders()).sort()).toEqual(['buyer', 'user']);
+    expect(await review()).toEqual(['maybe-same-order']);
+  });
+
+  it('if a user has cancelled the copy by hand', async () => {
+    const { ways, holders, userId, number } = newOrder();
+    await ways['a tracked user']();
+    const data = { orderId: String(number), itemCount: 1, total: euros(50) };
+    await shop.client.append(userId, { type: 'order-cancelled', data });
+    await ways['a webhook']();
+    expect(await holders()).toEqual({ buyer: [50, 50], user: [0, 0] });
+  });
+});
+
+describe.for(['a report', 'a tracked user'] as const)('after the merge of %s', (way) => {
+  it("the order outlasts the removal of the copy's person", async () => {
+    const { ways, holders, userId, report } = newOrder();
+    await ways[way]();
+    await ways['a webhook']();
+    await shop.client.persons.remove((await shop.client.person(userId))!);
+    await ways[way]();
+    await report({}, { asOf: new Date(LATER) });
+    expect(await holders()).toEqual({ buyer: [50, 50] });
+  });
+
+  it("no repeat brings the order back once the shop's buyer is removed", async () => {
+    const { ways, holders, email } = newOrder();
+    await ways[way]();
+    await ways['a webhook']();
+    await shop.client.persons.remove((await shop.client.person({ email }))!);
+    await ways[way]();
+    await ways['a webhook']();
+    expect(await holders()).toEqual({});
+  });
+});
+
+describe('a plain append', () => {
+  const placed = (number: number) => ({
+    type: 'order-placed',
+    data: { orderId: String(number), itemCount: 1, total: euros(50) },
+  });
+
+  it.for(['a report', 'a tracked user'] as const)('of the order of %s is voided at once', async (way) => {
+    const { ways, userId, number } = newOrder();
+    await ways[way]();
+    await shop.client.append(userId, [placed(number), placed(number + 5000)]);
+    expect(await shop.sums(userId)).toMatchObject({ orders: 2, placed: 100 });
+    const events = await shop.events(userId);
+    await ways[way]();
+    expect(await shop.events(userId)).toEqual(events);
+  });
+
+  it('of a paid order adds no payment', async () => {
+    const { ways, userId, number } = newOrder();
+    await ways['a report']();
+    const paid = { type: 'payment-received', data: { orderId: String(number), amount: euros(50) } };
+    await shop.client.append(userId, [placed(number), paid]);
+    expect(await shop.sums(userId)).toMatchObject({ orders: 1, placed: 50, paid: 50 });
+  });
+
+  it('and another one stay two orders', async () => {
+    const { ways, userId, number } = newOrder();
+    await ways['a report']();
+    for (const _ of [1, 2]) await shop.client.append(userId, placed(number + 5000));
+    expect(await shop.sums(userId)).toMatchObject({ orders: 3, placed: 150 });
+  });
+});
+
+describe.for(['first', 'second'])("a message with the shop's internal id that arrives %s", (when) => {
+  async function send(total: number) {
+    const { track, post, userId, email, number } = newOrder();
+    const id = number + 7000;
+    await shop.client.identify({ customerId: userId, email });
+    const steps = [() => track('Order Completed', { order_id: id, total }), () => post({ id })];
+    for (const step of [...(when === 'first' ? steps : steps.toReversed()), ...steps]) await step();
+    await track('Order Refunded', { order_id: id, total: 20 });
+    return { number, orders: await shop.client.orders(userId), sums: await shop.sums(userId) };
+  }
+
+  it('is about the same order, which keeps its number', async () => {
+    const { number, orders, sums } = await send(50);
+    expect(orders).toMatchObject([{ id: String(number), netSalesMinor: 3000, paidMinor: 5000 }]);
+    expect(sums).toMatchObject({ orders: 1, placed: 50, refunded: 20 });
+  });
+
+  it('is about another order if the total differs', async () => {
+    expect((await send(60)).sums).toMatchObject({ orders: 2, placed: 110 });
+  });
+});
+
+it.for(['the shop', 'the report'])(
+  'finishes the merge if the node dies after any write for %s',
+  async (last) => {
+    await using simulated = await SimulatedShop.start({ nodes: 3, settings: { partitions: 3 } });
+    for (let writesMax = 1, answer: string | undefined; answer === undefined; writesMax++) {
+      const [userId, email] = [`user-${writesMax}`, `buyer-${writesMax}@example.com`];
+      const order = {
+        id: String(writesMax),
+        currency: 'EUR',
+        totalMinor: 5000,
+        placedAt: new Date(PLACED_AT),
+      };
+      const sums = { paidMinor: 5000, refundedMinor: 1000 };
+      const statements: Statement[] = [
+        {
+          kind: 'report',
+          report: { source: 'app', customerId: userId, asOf: new Date(LATER), order: { ...order, ...sums } },
+        },
+        {
+          kind: 'webhook',
+          vendor: 'woocommerce',
+          topic: 'order.updated',
+          payload: wooOrder(writesMax, email),
+        },
+      ];
+      const [first, second] = last === 'the shop' ? statements : statements.toReversed();
+      await simulated.connect(statements);
+      await simulated.send(first!);
+      answer = await simulated.send(second!, undefined, writesMax);
+      await simulated.rest();
+      const buyer = { kind: 'email', value: email };
+      const { netSalesMinor, paidMinor, refundedMinor } = await simulated.sumsOf(userId, buyer);
+      expect([netSalesMinor + refundedMinor, paidMinor]).toEqual([5000, 5000]);
+      await simulated.send(second!);
+      expect(await simulated.sumsOf(buyer)).toEqual({ netSalesMinor: 4000, ...sums });
+      expect(await simulated.sumsOf(userId)).toEqual({ netSalesMinor: 0, paidMinor: 0, refundedMinor: 0 });
+    }
+  },
+);
