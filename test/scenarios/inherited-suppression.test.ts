@@ -26,6 +26,10 @@ async function startWithAda() {
     cluster,
     node,
     send,
+    async signUpWithAddress(userId: string) {
+      const traits = { ...ADDRESS.traits, createdAt: new Date(clock.nowMs()).toISOString() };
+      await send('identify', 'registration', { userId, traits });
+    },
     async removeAda() {
       await cluster.run(peopleOf(() => node.store).removePerson('ada'));
       await cluster.pass(1000);
@@ -42,9 +46,9 @@ async function startWithAda() {
 }
 
 test('a new customer with the address keeps older messages out, although they have no address', async () => {
-  const { send, removeAda, countOf } = await startWithAda();
+  const { send, signUpWithAddress, removeAda, countOf } = await startWithAda();
   await removeAda();
-  await send('identify', 'registration', { userId: 'newcomer', ...ADDRESS });
+  await signUpWithAddress('newcomer');
 
   await send('identify', 'older', { userId: 'newcomer', anonymousId: 'phone' }, DAY_MS);
   expect(await countOf('newcomer', 'activity', 'identify')).toBe(1);
@@ -54,10 +58,10 @@ test('a new customer with the address keeps older messages out, although they ha
 });
 
 test('a customer that was removed alone, and returns with the address, keeps older orders out', async () => {
-  const { cluster, node, send, removeAda, order, countOf } = await startWithAda();
+  const { cluster, node, signUpWithAddress, removeAda, order, countOf } = await startWithAda();
   await removeAda();
   await cluster.run(node.store.remove({ customerId: 'bob' }, anyCall));
-  await send('identify', 'registration', { userId: 'bob', ...ADDRESS });
+  await signUpWithAddress('bob');
 
   await order('bob', 'older', DAY_MS);
   expect(await countOf('bob', 'customer', 'order-placed')).toBe(0);

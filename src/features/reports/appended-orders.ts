@@ -33,6 +33,7 @@ export function appendedOrderCheck(settler: SaleSettler, peek: PeekState): Write
   };
 }
 
+/** The partition has not checked the event yet, so its metadata may be missing. */
 function isOfLedger({ metadata }: ProposedEvent): boolean {
-  return metadata.length > 0 && LEDGER_SIGNS.some((sign) => asBuffer(metadata).includes(sign));
+  return metadata?.length > 0 && LEDGER_SIGNS.some((sign) => asBuffer(metadata).includes(sign));
 }
