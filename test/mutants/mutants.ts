@@ -35,6 +35,7 @@ import { SUBSCRIPTION_BUGS } from './planted/subscriptions.js';
 import { VALUE_BUGS } from './planted/values.js';
 import { VIEW_BUGS } from './planted/views.js';
 import { LOG_BUGS } from './planted/write-ahead-log.js';
+import { REVERTED_CONSENT_FIXES } from './reverted/consents.js';
 import { REVERTED_REPLICA_FIXES } from './reverted/replicas.js';
 import { REVERTED_STORY_FIXES } from './reverted/stories.js';
 import { TIMING_CHANGES } from './timing.js';
@@ -55,7 +56,11 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PEOPLE_BUGS,
 ];
 
-export const REVERTED_FIXES: readonly RevertedFix[] = [...REVERTED_REPLICA_FIXES, ...REVERTED_STORY_FIXES];
+export const REVERTED_FIXES: readonly RevertedFix[] = [
+  ...REVERTED_REPLICA_FIXES,
+  ...REVERTED_STORY_FIXES,
+  ...REVERTED_CONSENT_FIXES,
+];
 
 export const MUTANTS: readonly Mutant[] = [
   ...PLANTED_BUGS,
