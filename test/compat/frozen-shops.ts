@@ -26,10 +26,12 @@ import { OpenedStore, stubEnvironment } from './opened-store.js';
 
 /** The id of Ana's person, which is that of her oldest customer. */
 const ANA = 'ana-at-the-till';
+const IMPORTED_BUYERS = ['ines@example.com', 'lev@example.com'];
 
 export class FrozenShop {
   readonly #level: number;
   readonly #record: RecordOf<'shop'>;
+  readonly #importedAgain = new WeakSet<OpenedStore>();
 
   constructor(level: number, record: RecordOf<'shop'>) {
     this.#level = level;
@@ -105,8 +107,10 @@ export class FrozenShop {
     await this.#expectWrites(store);
   }
 
-  async expectAnswers({ client }: OpenedStore): Promise<void> {
-    const { answers, customerIds } = this.#record;
+  async expectAnswers(store: OpenedStore): Promise<void> {
+    const { client } = store;
+    const { customerIds, answers: frozen } = this.#record;
+    const answers = this.#importedAgain.has(store) ? withIdentifiedBuyers(frozen) : frozen;
     if (this.#level >= SINCE.segments) await patiently(() => awaitSegments(client));
     const given = await patiently(() => answersOf(client, this.#level, customerIds));
     expect(given).toMatchObject(answers);
@@ -130,6 +134,7 @@ export class FrozenShop {
   async #expectRepeatsAddNothing(store: OpenedStore): Promise<void> {
     for (const text of this.#record.files)
       expect(await store.import(text)).toMatchObject({ events: 0, correctedEvents: 0 });
+    this.#importedAgain.add(store);
     for (const hook of this.#record.hooks.filter((hook) => !this.#bringsInternalId(hook)))
       expect(await store.send(hook[0], hook), hook[1]).toBe('unchanged');
     await this.expectAnswers(store);
@@ -166,6 +171,23 @@ export class FrozenShop {
     if (this.#level >= SINCE.persons) await expectRemovalCoversGuest(client);
     if (this.#level >= SINCE.reports) await expectReportsContinue(client);
   }
+}
+
+/** The releases imported these buyers without `--identify`. Another import makes each one's address its identifier. */
+function withIdentifiedBuyers(answers: Record<string, unknown>): Record<string, unknown> {
+  const streams = (answers.streams as { customerId: string; aggregate: string }[]).map((stream) => {
+    const { customerId, aggregate } = stream;
+    if (aggregate !== '$identity' || !IMPORTED_BUYERS.includes(customerId)) return stream;
+    const identifier = expect.objectContaining({ kind: 'email', value: customerId });
+    const events = [{ type: 'began' }, { type: 'identifier-added', data: identifier }];
+    return {
+      ...stream,
+      status: 'found',
+      state: expect.anything(),
+      events: events.map((event) => expect.objectContaining(event)),
+    };
+  });
+  return { ...answers, streams };
 }
 
 /**
