@@ -295,3 +295,14 @@ it('an import of an export adds nothing to the answers', async () => {
   await connected.shop.import((await connected.run('export')).stdout);
   expect(await connected.tracesOf('"$profile"')).toHaveLength(stored.length);
 });
+
+it("stores a late opt-out of a customer whose repeated yes a linked customer's opt-out has kept out", async () => {
+  const { client } = connected.shop;
+  const [one, other] = [`one-${number}`, `other-${number}`];
+  await report(28, false, { customerId: one });
+  await client.identify({ customerId: other });
+  await client.link(one, other);
+  await report(5, true, { customerId: other });
+  await report(3, false, { customerId: other });
+  expect(await client.get(other)).toHaveProperty(['state', 'consents', PURPOSE, 'withdrawnAtMs']);
+});

@@ -138,7 +138,7 @@ export function dueFact(
   const withdrawals = answers.filter(isWithdrawal);
   const isDue = fact.value ? countingAlone.length === 0 : fact.value === null && withdrawals.length > 0;
   if (!isDue) return undefined;
-  const hasLapsed = inForce(answers, withdrawals).length > 0;
+  const hasLapsed = unasked.length > 0 && inForce(answers, withdrawals).length > 0;
   return factAt(fact, false, latestMs(hasLapsed ? unasked : withdrawals));
 }
 
