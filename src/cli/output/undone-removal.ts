@@ -2,11 +2,11 @@ import type { UndoneRemoval } from '../../core/customer-store.js';
 import { counted, printable } from '../../lib/text/printable.js';
 
 export const WITHDRAWALS_UNKNOWN =
-  'If a consent was withdrawn between the last backup and the removal, report that again: the removal has not kept it.';
+  'If an earlier release has removed the customer, and a consent was withdrawn after the last backup, report that again.';
 
 export const WITHDRAWALS_KEPT =
-  'Only a removal with --person keeps withdrawn consents. If the customer was also removed without it since the ' +
-  'last backup, report them again.';
+  'Earlier releases kept withdrawn consents only in a removal with --person. If one has removed the customer ' +
+  'without it since the last backup, report them again.';
 
 /** Says what `restore --customer` has lifted, and what is left to do. */
 export function undoneRemovalNotes(customerId: string, undone: UndoneRemoval): string[] {

@@ -35,6 +35,16 @@ export async function currentCustomer(
   } catch (thrown) {
     if (!isExtensionFailure(thrown, model.aggregate(CUSTOMER))) throw thrown;
   }
+  return await foldBuiltInFields(calls, customerId, context);
+}
+
+/** As `currentCustomer`, from all events. It runs no fold of a model file. */
+export async function foldBuiltInFields(
+  calls: Pick<FeatureCalls, 'read'>,
+  customerId: string,
+  context: CallContext,
+): Promise<CustomerState | undefined> {
+  const stream = { customerId, aggregateType: CUSTOMER, ...LINEARIZABLE };
   const all = { ...stream, direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
   let state: CustomerState | undefined;
   for await (const { events } of calls.read(all, context))

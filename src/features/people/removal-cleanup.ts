@@ -20,7 +20,7 @@ import type { Withdrawal } from '../../core/shop/suppression.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import { currentCustomer } from '../base/read-built-in-customer.js';
+import { currentCustomer, foldBuiltInFields } from '../base/read-built-in-customer.js';
 import { type FeatureCalls, InnerContext, LINEARIZABLE } from '../base/reserved-streams.js';
 import { type IdentityState, identity } from '../identity/aggregates.js';
 import { ANONYMOUS, CUSTOMER_ID, EMAIL, isJunk, PHONE } from '../identity/identifiers.js';
@@ -111,7 +111,11 @@ export class RemovalCleanup {
       return sides;
     };
     const optOuts = await this.#forgottenWithdrawals(leaving, context);
-    await this.#people.profiles.reconciler.reconcileSides({ customerId, optOuts }, readSides, context);
+    await this.#people.profiles.reconciler.reconcileSides(
+      { customerId, optOuts, leaving },
+      readSides,
+      context,
+    );
     return sides.flatMap(({ heirIds = [] }) => heirIds.slice(0, 1));
   }
 
@@ -135,23 +139,39 @@ export class RemovalCleanup {
     await services.updates.update(customerId, wanted, (same) => same, new InnerContext(context));
   }
 
-  /** A stream that cannot be read counts as empty, so that damage or a failing model stops no removal. */
+  /** A stream that cannot be read counts as empty, so that damage stops no removal. */
   async #read(customerId: string, caller: CallContext): Promise<Leaving> {
     const context = localContext(caller);
     const lookUp = async ({ type }: { type: string }) => {
       const found = await this.#local.get({ customerId, aggregateType: type, ...LINEARIZABLE }, context);
       return found.status === 'found' ? found : undefined;
     };
-    const { model } = this.#people.services;
     const [ofIdentity, ofTimes, state] = await Promise.all([
       lookUp(identity).catch(unlessRetryable),
       lookUp(statedTimes).catch(unlessRetryable),
       this.#people.profiles.streams.keepsTimes
-        ? currentCustomer({ calls: this.#local, model }, customerId, context).catch(unlessRetryable)
+        ? this.#stateOf(customerId, context).catch(unlessRetryable)
         : undefined,
     ]);
     const times = ofTimes ? stateOf(statedTimes, ofTimes) : {};
     return { customerId, identity: ofIdentity && stateOf(identity, ofIdentity), state, times };
+  }
+
+  /** A model that is slow, or lacks an event, must neither stop the removal nor hide a withdrawal. */
+  async #stateOf(customerId: string, context: CallContext): Promise<Leaving['state']> {
+    const { model, clock } = this.#people.services;
+    const foldMs = (context.deadlineMs - clock.monotonicMs()) / 4;
+    const limited = { ...context, deadlineMs: clock.monotonicMs() + foldMs };
+    const folded = currentCustomer({ calls: this.#local, model }, customerId, limited);
+    const found = await within(
+      clock,
+      foldMs,
+      folded.then(
+        (state) => ({ state }),
+        () => undefined,
+      ),
+    );
+    return found ? found.state : await foldBuiltInFields(this.#local, customerId, context);
   }
 
   /** Keeps the customer's withdrawals under the digests of its names, for whoever takes one of them later. */
@@ -180,7 +200,7 @@ export class RemovalCleanup {
     );
   }
 
-  /** Returns the persons that a removal leaves, and the customer itself. Its direct partners are the heirs. */
+  /** Returns the persons that a removal leaves. The customer's direct partners are the heirs. */
   #sidesWithout(customerId: string, isWhole: boolean, context: CallContext): Promise<Side[]> {
     const { services } = this.#people;
     return services.readings.glance(context, async (reading) => {
@@ -194,7 +214,7 @@ export class RemovalCleanup {
       const groupOf = groupsOf(linksOf(isWhole ? others : customers));
       const isPartner = ({ links }: (typeof others)[number]) =>
         links.some((half) => half.customerId === customerId);
-      const sides = [...groupBy(others, (one) => groupOf(one.customerId)).values()].map((side) => {
+      return [...groupBy(others, (one) => groupOf(one.customerId)).values()].map((side) => {
         // A device without a profile has no consent to end, and nothing to be mailed at.
         const kept = side.filter(
           (one) => profiledIds.includes(one.customerId) || (isKnown(one) && isPartner(one)),
@@ -203,7 +223,6 @@ export class RemovalCleanup {
         const partners = kept.filter(isPartner);
         return { customerIds: idsOf(kept), heirIds: idsOf(partners.length > 0 ? partners : kept) };
       });
-      return [...sides, { customerIds: [customerId], isLeaving: true }];
     });
   }
 

@@ -82,12 +82,15 @@ export interface Side {
   readonly mayGive?: boolean | undefined;
   /** The customers that get the withdrawals of all who are outside this side. */
   readonly heirIds?: readonly string[];
-  /** A side that is being removed is only read. */
-  readonly isLeaving?: boolean;
+}
+
+interface Subject extends Pick<ReconcileRequest, 'customerId' | 'isImported' | 'optOuts'> {
+  /** The customer's profile, if it is being removed. It belongs to no side. */
+  readonly leaving?: ReadProfile;
 }
 
 /** What one call has done so far. */
-interface Progress extends Pick<ReconcileRequest, 'customerId' | 'isImported' | 'optOuts'> {
+interface Progress extends Subject {
   /** A change that a model has refused or altered stays due, and must not be tried for ever. */
   readonly triedChanges: Set<string>;
   readonly optedOutPurposes: Set<string>;
@@ -141,12 +144,12 @@ export class Reconciler {
    * @param readSides is called for each round, so that it can leave out a customer that was removed meanwhile
    */
   async reconcileSides(
-    { customerId, isImported, optOuts }: Pick<ReconcileRequest, 'customerId' | 'isImported' | 'optOuts'>,
+    { customerId, isImported, optOuts, leaving }: Subject,
     readSides: () => Promise<readonly Side[]>,
     context: CallContext,
   ): Promise<Pick<Reconciled, 'profiles' | 'doubts'>> {
     const sets = { triedChanges: new Set<string>(), optedOutPurposes: new Set<string>() };
-    const progress = { customerId, isImported, optOuts, ...sets };
+    const progress = { customerId, isImported, optOuts, leaving, ...sets };
     const profiles = await writeGuarded(context, async (guards) =>
       this.#round(await readSides(), progress, guards, context),
     );
@@ -208,7 +211,7 @@ export class Reconciler {
     const membersOf = (side: Side | undefined) =>
       all.filter(({ customerId }) => side?.customerIds.includes(customerId));
     const countBefore = triedChanges.size;
-    for (const side of sides.filter(({ isLeaving }) => !isLeaving)) {
+    for (const side of sides) {
       const due = await this.#dueChanges(side, membersOf(side), all, progress, context);
       // A yes goes first. If the call fails after a withdrawal that overrides it, a repeat may not restate it.
       due.sort((one, other) => Number(hasEvent(other, GIVEN)) - Number(hasEvent(one, GIVEN)));
@@ -235,11 +238,8 @@ export class Reconciler {
   }
 
   async #read(snapshots: readonly Snapshot<ReadProfile>[], progress: Progress, context: CallContext) {
-    const { customerId, optOuts } = progress;
-    const bound = await this.#optOuts.bind(
-      snapshots.map(({ input }) => input),
-      context,
-    );
+    const { customerId, optOuts, leaving = [] } = progress;
+    const bound = await this.#optOuts.bind(snapshots.map(({ input }) => input).concat(leaving), context);
     return bound.map((one) =>
       optOuts && one.customerId === customerId
         ? { ...one, optOuts: latestWithdrawals([...one.optOuts, ...optOuts]) }

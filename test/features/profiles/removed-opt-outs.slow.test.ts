@@ -1,9 +1,13 @@
 /** No removal brings a consent into force. */
 import { expect, it } from 'vitest';
+import { customer, z } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { anyCall } from '../../support/open-node.js';
 import { onDay } from '../../support/people.js';
 import { anEvent, eventsOf } from '../../support/store-requests.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { TrackedShop } from '../../support/tracked-shop.js';
+import { aShop } from '../../tools/backup/restored-permissions.js';
 import { openFeatureNode } from '../feature-node.js';
 import { month, NEWS, openShop } from './opt-out-shop.js';
 
@@ -94,6 +98,34 @@ it.for(Object.entries(RETURNS))(
     expect(await shop.subscribed()).toHaveLength(1);
   },
 );
+
+it("keeps a removed customer's opt-out through the restore of an earlier backup", async () => {
+  const [source, target, repository] = [await aShop(), await aShop(), await temporaryDirectory()];
+  await source.subscribe('eva');
+  const first = await source.backUp(repository);
+  await source.client.append('eva', { type: 'consent-withdrawn', data: { purpose: NEWS } });
+  await source.client.remove('eva');
+  await source.backUp(repository);
+  await target.must('restore', first);
+  await target.subscribe('eva');
+  expect(await target.consenting('eva')).toEqual([]);
+});
+
+it.for(REMOVALS)('hands over the opt-out of a customer whose event the model lacks: %o', async (options) => {
+  const onDisk = { ephemeral: false, dataDir: await temporaryDirectory() };
+  const events = { 'shop.stamped': { schema: z.strictObject({}), fold: () => ({}) } };
+  const extension = customer.extend({ stateVersion: 1, initial: {}, events });
+  const earlier = await TrackedShop.startWithoutKeys({ ...onDisk, aggregates: [extension] });
+  const answer = (type: string, at: number) => ({ type, data: { purpose: NEWS }, occurredAt: month(at) });
+  await earlier.client.append('guest', answer('consent-given', 3));
+  await earlier.client.append('eva', [answer('consent-withdrawn', 6), { type: 'shop.stamped', data: {} }]);
+  await earlier.client.link('guest', 'eva');
+  await earlier.close();
+
+  const { client, consenting } = await aShop(onDisk);
+  await client.remove('eva', options);
+  expect(await consenting('guest')).toEqual([]);
+});
 
 it('leaves the consent of somebody who has shared the address all along', async () => {
   const { client, optOut, subscribed } = await openShop(2);

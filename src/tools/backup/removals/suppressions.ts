@@ -81,6 +81,6 @@ export async function* withoutOptOuts(customers: RemovedCustomers): AsyncGenerat
 /** Whether a person is or was suppressed, or has opted out. Keys alone keep nobody out. */
 export async function suppressesAnybody(customers: RemovedCustomers): Promise<boolean> {
   for await (const { suppression, optOuts } of customers)
-    if (suppression?.atMs || suppression?.optOuts || optOuts) return true;
+    if (suppression?.atMs || suppression?.withdrawals || suppression?.optOuts || optOuts) return true;
   return false;
 }
