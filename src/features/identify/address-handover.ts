@@ -13,6 +13,7 @@
  * while a wrong erasure may be final. A sale does not record how its buyer was named, so `address-reused` can also be
  * about a sale that named the customer by id.
  */
+
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { untilDecided } from '../../core/retry-budget.js';
@@ -26,6 +27,7 @@ import {
 import type { Identifier, IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
+import { isIdOfAddress } from '../../lib/network/email-spellings.js';
 import { isUnreachable } from '../base/find-customers-by-index.js';
 import { ANY, unchanged } from '../base/reserved-streams.js';
 import { addressHistories } from '../identity/address-history.js';
@@ -87,7 +89,8 @@ export class AddressHandover {
     const { addresses, ownAddresses } = this.#services;
     // A dry run links nothing, so the address does not matter for an account.
     if (role !== 'name' && this.#request.isDryRun) return CLAIMED;
-    if (account?.customerId === address.value && address.handoversMs.length === 0) return CLAIMED;
+    if (account && isIdOfAddress(account.customerId, address.value) && address.handoversMs.length === 0)
+      return CLAIMED;
     if (role === 'contact' && account && claimedAddresses(account).length > 0) return CLAIMED;
     const claimant = await address.lookup.holder();
     const isUnclaimed = claimant === undefined && address.handoversMs.length === 0;
@@ -266,7 +269,7 @@ export class AddressHandover {
     const { streams } = this.#services;
     const { value, lookup, handoversMs } = this.#use.address;
     // A customer whose id is the address gets the record, because that also ends what its id entitles it to.
-    const chosen = side.find(({ customerId }) => customerId === value) ?? side[0]!;
+    const chosen = side.find(({ customerId }) => isIdOfAddress(customerId, value)) ?? side[0]!;
     if (!handoversOf(chosen, value).includes(untilMs)) {
       const former = await ensureIdentity(this.#services, chosen, this.#context);
       const data = { kind: EMAIL, value: this.#address.value, reason: 'address-passed-on', untilMs } as const;

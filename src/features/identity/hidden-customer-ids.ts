@@ -5,7 +5,7 @@ import { normalEmail } from '../../core/model/normal-forms.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { emailSpellings, unicodeEmail } from '../../lib/network/email-spellings.js';
-import { type Clock, within } from '../../ports/clock.js';
+import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
 import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '../base/reserved-streams.js';
 import { digestKeys } from './aggregates.js';
@@ -63,6 +63,14 @@ export class HiddenIds {
     const events = [{ type: 'key-added', data: { key } }] as const;
     await this.streams.append(KEYS_ID, digestKeys, { events, expected: unchanged(undefined) }, context);
     await this.read(context);
+  }
+
+  /** Call it after an import into a customer. If that may have added a key, it waits until no node has the old list. */
+  async awaitImportedKey(customerId: string, context: CallContext): Promise<void> {
+    if (customerId !== KEYS_ID) return;
+    await this.read(context);
+    // A node caches nothing while the cluster has no key.
+    if (this.keys.length > 1) await sleep(this.clock, REFRESH_MS + REFRESH_TIMEOUT_MS);
   }
 
   get keyCount(): number {

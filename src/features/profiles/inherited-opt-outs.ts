@@ -3,13 +3,13 @@
  * docs/internals/decisions/0096-opt-outs-stay-with-the-address.md.
  */
 import type { CallContext } from '../../core/customer-store.js';
-import { normalEmail } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/shop/people.js';
 import {
   addressesToCheck,
   addressIn,
   channelOf,
   givenPurposes,
+  spelledAddress,
 } from '../../core/shop/profile/address-opt-outs.js';
 import {
   type Answer,
@@ -51,7 +51,7 @@ export class InheritedOptOuts {
     const hasPhoneConsent = purposes.some((purpose) => channelOf(purpose) === PHONE);
     const bound = async (profile: ReadProfile) => {
       const addresses = [
-        { kind: EMAIL, value: addressIn(profile, 'email') || idAddressOf(profile) },
+        spelledAddress(EMAIL, profile.state?.profile?.email || idAddressOf(profile)),
         { kind: PHONE, value: hasPhoneConsent ? addressIn(profile, 'phone') : '' },
       ].filter(({ value }) => value !== '');
       const ofAddresses = await optOuts.inForce(addresses, context);
@@ -76,12 +76,14 @@ export class InheritedOptOuts {
     const newAddresses = checked.filter(({ isNew }) => isNew);
     if (checked.length === 0 || !(await this.mayExist(context))) return { optOuts: [], newAddresses };
     const optOuts: Withdrawal[] = [];
-    for (const { kind, value } of checked) {
-      const known = value || (kind === 'email' ? (givenAddress ?? idAddressOf(own)) : '');
-      const others = known ? [] : await readOthers();
-      const values = [known, ...others.map((one) => addressIn(one, kind))].filter(Boolean);
+    for (const address of checked) {
+      const { kind, value } = address;
+      const known =
+        value || kind !== EMAIL ? address : spelledAddress(kind, givenAddress ?? idAddressOf(own));
+      const others = known.value ? [] : await readOthers();
+      const addresses = [known, ...others.map(({ state }) => spelledAddress(kind, state?.profile?.[kind]))];
       const found = await this.#kept.optOuts.inForce(
-        values.map((one) => ({ kind, value: one })),
+        addresses.filter((one) => one.value !== ''),
         context,
       );
       // The opt-out of a linked customer's address binds this one only while they are linked.
@@ -110,7 +112,7 @@ export class InheritedOptOuts {
 }
 
 function idAddressOf({ customerId }: ReadProfile): string {
-  return isAddressId(customerId) ? normalEmail(customerId) : '';
+  return isAddressId(customerId) ? customerId : '';
 }
 
 export function answersOf(profiles: readonly ReadProfile[], purpose: string): Answer[] {

@@ -223,7 +223,7 @@ function addressOf(
 ) {
   if (giver.kind === 'anonymous' && linked.links.some((link) => joins(link, giver) && isByBrowser(link)))
     return undefined;
-  const keyOf = (text: string) => (channel === 'email' ? text.toLowerCase() : text.replace(/[ ()./-]/g, ''));
+  const keyOf = (text: string) => (channel === 'email' ? normalEmail(text) : text.replace(/[ ()./-]/g, ''));
   const isPersons = (text: string) => personsAddress !== undefined && keyOf(text) === keyOf(personsAddress);
   if (channel === 'email' && hasDeletedEmail(giver.state)) return undefined;
   const own = contactIn(giver.state);

@@ -21,3 +21,8 @@ export function emailSpellings(address: string, given = address): string[] {
   const unicode = unicodeEmail(address) ?? address;
   return unicode === address && given === address ? [address] : [...new Set([address, unicode, given])];
 }
+
+/** Whether a customer's id is the address. A stored id may have the domain in Unicode. */
+export function isIdOfAddress(customerId: string, address = ''): boolean {
+  return customerId === address || customerId === unicodeEmail(address);
+}

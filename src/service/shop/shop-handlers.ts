@@ -84,6 +84,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
     async restore(history, context) {
       const restored = await store.restore(history, context);
       const { customerId, settlesSales, undoesRemovalsSinceMs: sinceMs } = history;
+      await people.services.hiddenIds.awaitImportedKey(customerId, context);
       if (!settlesSales && sinceMs === undefined) return restored;
       const inner = new InnerContext(context);
       const undoneRemoval =

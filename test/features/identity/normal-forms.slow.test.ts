@@ -1,9 +1,12 @@
 /** An address, an id and a placeholder each have one normal form, at every entrance. */
 
+import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { collect } from '../../support/collect.js';
+import { shopifyOrder, table } from '../../support/shop-exports.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 import { month, NEWS, openShop } from '../profiles/opt-out-shop.js';
 
@@ -59,6 +62,32 @@ it('keeps similar and invalid domains apart, and finds each', async () => {
     expect((await client.person({ email: `ana@${domain}` }))?.id).toBe(ids[at]);
 });
 
+it("imports a new owner's order for him, although the address in Unicode is the former owner's id", async () => {
+  const { shop, client } = await openShop(0);
+  const state = (customerId: string, email: string, at: number) =>
+    client.report({ source: 'app', customerId, email, asOf: month(at), profile: { email } });
+  await state(UNICODE, UNICODE, 1);
+  await state(UNICODE, 'ana@example.com', 4);
+  await state('kai', UNICODE, 6);
+  await shop.import(table([shopifyOrder(UNICODE, 1, 10)]), '--mapping', 'shopify-orders');
+  expect(await client.get('kai')).toHaveProperty('state.orders.placed', 1);
+  expect(await client.get(UNICODE)).toHaveProperty('state.orders.placed', 0);
+});
+
+it('lists the name of a person whose guest has agreed under an address in Unicode', async () => {
+  const { client, subscribed } = await openShop(0);
+  const { customerId } = await client.identify({ email: UNICODE });
+  await client.append(customerId, { type: 'consent-given', data: { purpose: NEWS } });
+  await client.report({
+    source: 'app',
+    customerId: 'ana',
+    email: UNICODE,
+    profile: { name: 'Ana', email: UNICODE },
+  });
+  await subscribed();
+  expect(await collect(client.segments.members('news'))).toMatchObject([{ name: 'Ana', email: UNICODE }]);
+});
+
 it('keeps the dot at the end of a prefix', async () => {
   const { client, agree } = await openShop(0);
   await agree('u-1', month(3), 'ana@mail.example');
@@ -70,12 +99,11 @@ it('keeps the dot at the end of a prefix', async () => {
 
 /** The file is an export by the release at level 11, so its digests and identifiers have the spellings as they were given. */
 describe('what is stored under an earlier spelling', () => {
-  async function earlierShop() {
-    // A write key would give the store a digest key of its own.
+  const EXPORT = readFileSync(new URL('earlier-spellings.jsonl', import.meta.url), 'utf8');
+
+  async function earlierShop(lines = EXPORT) {
     const opened = await openShop(0, {}, TrackedShop.startWithoutKeys);
-    const result = await opened.shop.import(
-      readFileSync(new URL('earlier-spellings.jsonl', import.meta.url), 'utf8'),
-    );
+    const result = await opened.shop.import(lines);
     expect(result.exitCode, result.output).toBe(0);
     return opened;
   }
@@ -102,6 +130,30 @@ describe('what is stored under an earlier spelling', () => {
     expect((await client.report(old)).status).toBe('suppressed');
     await optOut({ email: 'dotted@example.com' });
     expect(await subscribed()).not.toContain('dotted');
+  });
+
+  it.each(['report', 'append'])('applies an opt-out to the same malformed spelling in a %s', async (way) => {
+    const email = 'mailto:bo@example.com';
+    const key = /"key":"([^"]+)"/.exec(EXPORT)![1]!;
+    const digest = createHmac('sha256', key).update(`email\0${email}`).digest('base64url').slice(0, 22);
+    const optOut = JSON.parse(EXPORT.split('\n').find((line) => line.includes('"opted-out"'))!);
+    const line = JSON.stringify({ ...optOut, customerId: `$ringfold/id/${digest}` });
+    const { client, agree } = await earlierShop(`${EXPORT}${line}\n`);
+    if (way === 'report') await agree('bo', month(3), email);
+    else
+      await client.append('bo', [
+        { type: 'registered', data: { email }, occurredAt: month(3) },
+        { type: 'consent-given', data: { purpose: NEWS }, occurredAt: month(3) },
+      ]);
+    expect(await client.get('bo')).toHaveProperty(['state', 'consents', NEWS, 'withdrawnAtMs']);
+  });
+
+  it('applies at once in a store that has a digest key of its own', async () => {
+    const { shop, client } = await openShop(1);
+    await client.identify({ email: 'somebody@example.com' });
+    await shop.import(EXPORT);
+    const old = { source: 'shop', asOf: month(2), email: 'gone@müller.example', order: order('1') };
+    expect((await client.report(old)).status).toBe('suppressed');
   });
 
   it('keeps a removed person out of an import that has the same malformed spelling', async () => {

@@ -2,7 +2,7 @@
  * An opt-out by address belongs to the address: docs/internals/decisions/0096-opt-outs-stay-with-the-address.md. These
  * rules say when a profile must be compared with the opt-outs of its addresses.
  */
-import { normalEmail, normalPhone } from '../../model/normal-forms.js';
+import { normalEmail, normalPhone, spelledEmail } from '../../model/normal-forms.js';
 import { UNDATED_AT_MS } from '../../undated-time.js';
 import { handoverAfter } from '../address-periods.js';
 import type { Identifier } from '../people.js';
@@ -40,8 +40,14 @@ export function givenPurposes({ state }: Pick<StoredProfile, 'state'>): string[]
 
 /** Returns the profile's address in its normal form, or an empty string. */
 export function addressIn({ state }: Pick<StoredProfile, 'state'>, channel: Channel): string {
-  const value = state?.profile?.[channel];
-  return typeof value === 'string' ? NORMAL_FORMS[channel](value) : '';
+  return spelledAddress(channel, state?.profile?.[channel]).value;
+}
+
+/** Earlier releases kept an opt-out under the email address as it was spelled. */
+export function spelledAddress(kind: Channel, text: unknown): Identifier & { readonly kind: Channel } {
+  if (typeof text !== 'string') return { kind, value: '' };
+  const value = NORMAL_FORMS[kind](text);
+  return kind === 'email' && value !== text ? { kind, value, spelling: spelledEmail(text) } : { kind, value };
 }
 
 export interface CheckedAddress extends Identifier {
@@ -64,10 +70,13 @@ export function addressesToCheck(own: StoredProfile, statement: ProfileStatement
   // An opt-out by email address can name any purpose.
   const channels = new Set<Channel>(['email', ...purposes.map(channelOf)]);
   return [...channels].flatMap((kind) => {
-    const stored = addressIn(own, kind);
-    const given = NORMAL_FORMS[kind](statement.profile[kind] ?? '');
+    const stored = spelledAddress(kind, own.state?.profile?.[kind]);
+    const given = spelledAddress(kind, statement.profile[kind]);
     const { statedAtMs } = storedFact(own, { kind: 'contact', name: kind });
-    const isNew = given !== '' && given !== stored && (!statement.isDated || statement.asOfMs >= statedAtMs);
-    return isNew || isEmpty || stated.length > 0 ? { kind, value: isNew ? given : stored, isNew } : [];
+    const isNew =
+      given.value !== '' &&
+      given.value !== stored.value &&
+      (!statement.isDated || statement.asOfMs >= statedAtMs);
+    return isNew || isEmpty || stated.length > 0 ? { ...(isNew ? given : stored), isNew } : [];
   });
 }

@@ -1,5 +1,6 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { isEmail } from '../../../core/shop/email-address.js';
+import { isIdOfAddress } from '../../../lib/network/email-spellings.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import { lruCache } from '../lru-cache.js';
 import type { Remarks } from '../report/remarks.js';
@@ -103,7 +104,7 @@ export class AddressClaims {
     // The customer's id is its previous email address. With `--as-of`, keep that address as an identifier too.
     const former =
       this.#isDated &&
-      customerId !== email &&
+      !isIdOfAddress(customerId, email) &&
       !hasForeignId &&
       isEmail(customerId) &&
       (await this.#identities.idsToKeepAddress(customerId));
@@ -142,7 +143,7 @@ function needsClaim(
   if (email === '' || isAddressOfOther || addressHolder?.customerId === customerId) return false;
   if (claimsAddress) return true;
   if (own !== undefined) return false;
-  if (customerId === email) return addressHolder !== undefined;
+  if (isIdOfAddress(customerId, email)) return addressHolder !== undefined;
   // Claim only an address that is new to this customer, not one that a program or an earlier import has stored.
   const knowing = [
     ...byEmail,

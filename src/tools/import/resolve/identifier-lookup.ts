@@ -3,6 +3,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { isEmail } from '../../../core/shop/email-address.js';
 import type { RefusalReason } from '../../../core/shop/people.js';
 import { canonicalJson } from '../../../lib/json/canonical-json.js';
+import { isIdOfAddress } from '../../../lib/network/email-spellings.js';
 import { accountOf, derivedCustomerId, hasOnlyPhone, type Person, payerOf } from '../../../sources/person.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -193,13 +194,13 @@ export class IdentifierLookup {
     const { appends, person, ownId } = holders;
     const answer = await this.#identities.askAt(person.email, timeOf(holders, this.#options.asOf));
     const byEmail = holderIdOf(answer);
-    const isNamedByAddress = appends[0]!.customerId === person.email && person.number === '';
+    const isNamedByAddress = isIdOfAddress(appends[0]!.customerId, person.email) && person.number === '';
     return {
       ...holders,
       byEmail,
       // A payer's number takes precedence over an address that has passed on.
       byAccount: holders.byAccount || holders.byPayer,
-      ownId: ownId === person.email && ownId !== byEmail ? '' : ownId,
+      ownId: isIdOfAddress(ownId, person.email) && ownId !== byEmail ? '' : ownId,
       removedAtMs: isNamedByAddress ? removedAtMs(answer) : holders.removedAtMs,
     };
   }
@@ -263,7 +264,8 @@ export class IdentifierLookup {
     if (!this.#isAddress(fileId, person))
       return (hasAccount || person.contact !== undefined) && !person.isIdChosen ? fileId : undefined;
     // The address cannot stand for the new customer, because it may be its former holder's id.
-    if (hasFormerAddress && fileId === person.email) return `${fileId} (new owner ${person.number})`;
+    if (hasFormerAddress && isIdOfAddress(fileId, person.email))
+      return `${fileId} (new owner ${person.number})`;
     const isFree = isEmail(fileId) ? person.email !== '' : person.phone !== '';
     if (isFree && !this.hasOtherAccount(fileId, stored.get(fileId), person)) return fileId;
     if (hasAccount) return `${person.vendor} ${person.number}`;

@@ -10,6 +10,7 @@ import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-h
 import { storedNumber } from '../../../core/shop/profile/lists/shopify-ids.js';
 import { internalIdIn } from '../../../core/shop/sales/payment-references.js';
 import { NEVER_REMOVED } from '../../../core/stream/removal-guard.js';
+import { isIdOfAddress } from '../../../lib/network/email-spellings.js';
 import { counted } from '../../../lib/text/printable.js';
 import { accountOf, asAccount, type Person } from '../../../sources/person.js';
 import type { Remark } from '../../../sources/remark.js';
@@ -160,7 +161,7 @@ function misreadingOf(record: PersonRecord, buyer: KnownCustomer): Misreading | 
   const order = orderOf(record);
   const placedAtMs = order && occurrenceOf([order]).atMs;
   if (order === undefined || placedAtMs === undefined || accountOf(person) === undefined) return undefined;
-  if (buyer.customerId === contact || !buyer.storedEmails.includes(contact)) return undefined;
+  if (isIdOfAddress(buyer.customerId, contact) || !buyer.storedEmails.includes(contact)) return undefined;
   const statements = buyer.events.filter(
     (event) => isAboutProfile(event) && event.metadata.restated !== true,
   );

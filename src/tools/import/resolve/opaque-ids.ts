@@ -1,6 +1,7 @@
 import type { Identifiers } from '../../../client/people-types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { isEmail } from '../../../core/shop/email-address.js';
+import { isIdOfAddress } from '../../../lib/network/email-spellings.js';
 import { accountOf, derivedCustomerId, payerOf, standInOf } from '../../../sources/person.js';
 import { isSale } from '../compare/sales/sale-record.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -224,7 +225,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
   }: Choice): Promise<Identification> {
     if (precedesRemoval(record.appends, record.removedAtMs)) return 'suppressed';
     for (const id of hasForeignId ? [] : new Set([record.appends[0]!.customerId, chosenId, ...duplicateIds]))
-      if (isEmail(id) && !this.#realIds.has(id) && (id !== chosenId || id !== ids.email))
+      if (isEmail(id) && !this.#realIds.has(id) && (id !== chosenId || !isIdOfAddress(id, ids.email ?? '')))
         await this.#claimId(record, id);
     const answer = await this.#call(record, chosenId, ids);
     if (answer instanceof RingfoldError) return answer;

@@ -2,6 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { fieldOf, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import { isCopyOfLine, isPlacedByLedger } from '../../../core/shop/sales/match-imported-order.js';
 import { isFiledWithOthers } from '../../../core/shop/vendor-customer-numbers.js';
+import { isIdOfAddress } from '../../../lib/network/email-spellings.js';
 import type { Person } from '../../../sources/person.js';
 import { asAccount, derivedCustomerId, hasOnlyPhone } from '../../../sources/person.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -143,7 +144,12 @@ export class PersonResolver {
     const { person } = record;
     const { number, email } = person;
     const known = this.#file.withId(idOf(record), own === 'removed' ? undefined : own);
-    if (known === undefined || !hasForeignId(known) || person.isIdChosen || idOf(record) !== email)
+    if (
+      known === undefined ||
+      !hasForeignId(known) ||
+      person.isIdChosen ||
+      !isIdOfAddress(idOf(record), email)
+    )
       return undefined;
     const hasNumbers = number !== '' && known.numbers.length > 0;
     if (hasNumbers ? known.numbers.includes(number) : mayHaveName(known, person)) return undefined;
@@ -163,7 +169,7 @@ export class PersonResolver {
    * buyer's sale.
    */
   #decide(record: PersonRecord, customerId: string): void {
-    const isByContact = record.person.contact === idOf(record);
+    const isByContact = isIdOfAddress(idOf(record), record.person.contact);
     if (!isByContact || customerId === idOf(record)) this.#decided.set(idOf(record), customerId);
   }
 
@@ -227,7 +233,7 @@ export class PersonResolver {
     if (person.ownEmail && buyerOf(person, holder.customerId, holder) === 'contact')
       return { ...atHolder, buyer: 'contact' };
     if (own !== undefined && hasForeignId(own)) return atHolder;
-    if (person.contact === customerId && holder.numbers.includes(person.number)) return atHolder;
+    if (isIdOfAddress(customerId, person.contact) && holder.numbers.includes(person.number)) return atHolder;
     const decided = this.#decided.get(customerId);
     if (decided === holder.customerId || (own !== undefined && areMerged(own, holder))) return atHolder;
     // A phone number may be shared, and an address reused. The stored order then decides only for this one record.
@@ -426,9 +432,10 @@ function buyerOf(person: Person, customerId: string, known: KnownCustomer | unde
   const isEmpty =
     known !== undefined && !known.hasEmail && known.numbers.length === 0 && person.email === contact;
   // A customer without an email address or a number was found only by its claim of the contact address.
-  if (customerId !== contact && known?.email !== contact)
+  if (!isIdOfAddress(customerId, contact) && known?.email !== contact)
     return isEmpty && !person.isIdChosen ? 'contact' : 'account';
-  if (!ownEmail) return customerId !== contact && known?.numbers.includes(number) ? 'account' : 'contact';
+  if (!ownEmail)
+    return !isIdOfAddress(customerId, contact) && known?.numbers.includes(number) ? 'account' : 'contact';
   if (known === undefined || known.storedEmails.includes(asAccount(person).email)) return 'account';
   const hasOnlyNumber = known.numbers.length === 1 && known.numbers[0] === number;
   return hasOnlyNumber && !isFiledWithOthers({ vendor, number }, known.events) ? 'account' : 'contact';
