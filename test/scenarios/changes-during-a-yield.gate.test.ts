@@ -37,7 +37,9 @@ async function retried<Result>(call: () => Result | Promise<Result>): Promise<Re
 }
 
 const CHANGES: Record<string, (leader: StoryNode, other: StoryNode) => unknown> = {
-  removal: ({ node }) => node.store.remove({ customerId: ADA }, anyCall),
+  // A removal reads the customer's consents, and waits for a running fold during a part of its time.
+  removal: ({ node, clock }) =>
+    node.store.remove({ customerId: ADA }, { ...anyCall, deadlineMs: clock.monotonicMs() + 4000 }),
   split: ({ node }) => node.admin.splitPartition({ partition: 0 }),
   'change of leader': ({ node }, other) => node.admin.transferLeader(0, other.id, anyCall),
 };
