@@ -92,6 +92,18 @@ describe.each(['dated', 'undated'])('a row of a list, %s', (kind) => {
   });
 });
 
+it("takes no order of a custom mapping for an earlier release's misreading", async () => {
+  const data = { orderId: 'No', itemCount: { column: 'Items', as: 'integer' }, total: { amount: 'Total' } };
+  const events = [{ type: 'order-placed', key: 'order-{No}', data }];
+  const mapping = join(await temporaryDirectory(), 'orders.json');
+  await writeFile(mapping, JSON.stringify({ customerId: 'Id', currency: 'EUR', events }));
+  const importing = (items: number) =>
+    files.import(['Id,No,Items,Total', `buyer,301,${items},10.00`], '--mapping', mapping);
+  expect(await importing(1)).toMatchObject({ exitCode: 0, events: 1 });
+  expect(await importing(1)).toMatchObject({ events: 0, printed: expect.not.stringContaining('misread') });
+  expect(await importing(2)).toMatchObject({ exitCode: 4 });
+});
+
 describe('a file with short rows', () => {
   it("changes no consent by a mapping's condition that an empty cell meets", async () => {
     const answer = (type: string, is: object) => ({

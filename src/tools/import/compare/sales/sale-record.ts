@@ -57,6 +57,7 @@ export function isReadable({ type, data }: Line): boolean {
 
 export function lineOf({ appendId, events, formerData, misreading, internalId }: NumberedAppend): Line {
   const { type, data, metadata, occurredAt } = events[0]!;
+  const formerMinor = moneyIn(formerData?.())?.amountMinor;
   return {
     id: appendId,
     type,
@@ -64,7 +65,7 @@ export function lineOf({ appendId, events, formerData, misreading, internalId }:
     metadata: withInternalId(metadata, internalId),
     occurredAtMs: occurredAt === undefined ? undefined : new Date(occurredAt).getTime(),
     misreading,
-    misreadMinor: moneyIn(formerData?.())?.amountMinor,
+    misreadMinor: formerMinor === moneyIn(data)?.amountMinor ? undefined : formerMinor,
   };
 }
 
