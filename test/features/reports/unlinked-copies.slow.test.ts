@@ -1,7 +1,10 @@
 /** One order that two sources store for different customers, or under different ids, counts once. */
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { runOn } from '../../support/backup-repository.js';
 import { collect } from '../../support/collect.js';
 import { shopifyOrder, table } from '../../support/shop-exports.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 import { signed } from '../../support/vendor-deliveries.js';
 import { sqlAt } from '../../tools/sql.js';
@@ -191,6 +194,43 @@ it("follows the shop when it gives the order to the copy's customer", async () =
   await ways['a tracked user']();
   await report({}, { source: 'shopify', customerId: userId, asOf: new Date(LATER) });
   expect(await holders()).toEqual({ user: [50, 0] });
+});
+
+it.for(
+  (['a tracked user', 'a report'] as const).flatMap((way) =>
+    (['a webhook', 'an export'] as const).map((shopsWay) => [way, shopsWay] as const),
+  ),
+)("takes the merged order of %s back if %s names the copy's person", async ([way, shopsWay]) => {
+  const { ways, report, holders, userId, email, number } = newOrder();
+  await shop.client.identify({ customerId: userId, email });
+  const ofOtherProgram = () => report({}, { source: 'erp', customerId: `erp-${number}` });
+  for (const _ of ['first', 'repeat']) {
+    for (const step of [ways[way], ofOtherProgram, ways[shopsWay]]) await step();
+    expect(await holders()).toEqual({ buyer: [50, 50] });
+  }
+});
+
+describe.for(['a tracked user', 'a report'] as const)('the restored customer of %s', (way) => {
+  it.for(['before', 'after'])('has no order, with a backup from %s the merge', async (when) => {
+    const { ways, track, holders, review, userId, number } = newOrder();
+    const backup = join(await temporaryDirectory(), 'backup');
+    const run = async (...words: string[]) => {
+      const result = await runOn(shop.node, words);
+      expect(result, result.stderr).toMatchObject({ exitCode: 0 });
+    };
+    const refund = (total: number, timestamp: string) =>
+      track('Order Refunded', { total }, { messageId: `${total} ${number}`, timestamp });
+    await ways[way]();
+    await refund(5, '2024-10-02T12:00:00Z');
+    const steps = [() => run('backup', backup), ways['a webhook']];
+    for (const step of when === 'before' ? steps : steps.toReversed()) await step();
+    await shop.client.remove(userId);
+    await run('restore', backup, '--customer', userId);
+    expect(await holders()).toEqual({ buyer: [45, 50] });
+    await refund(20, LATER);
+    expect(await holders()).toEqual({ buyer: [25, 50] });
+    expect(await review()).toEqual(['same-order']);
+  });
 });
 
 describe('two orders stay two', () => {

@@ -7,6 +7,7 @@
  * later records to the keeper, and puts the two customers on the review list.
  */
 import { UNDATED_AT_MS } from '../../undated-time.js';
+import { isOneRestored } from './derived-ids.js';
 import { isActive, isManual, type LedgerEntry, timeApartMs } from './ledger-entry.js';
 import { areOtherShops, placesOrder, SAME_ORDER_WITHIN_MS } from './match-orders.js';
 import { salesOf } from './match-payments.js';
@@ -109,7 +110,8 @@ function areTwoOrders(one: LedgerEntry, other: LedgerEntry): boolean {
 }
 
 function isSameRecord(one: LedgerEntry, other: LedgerEntry): boolean {
-  return one.id === other.id && one.source === other.source && one.atMs === other.atMs;
+  const isOneId = one.id === other.id || (one.entrance === 'tracking' && isOneRestored(one.id, other.id));
+  return isOneId && one.source === other.source && one.atMs === other.atMs;
 }
 
 function movesOf({ holding, records }: HeldOrder, kept: HeldOrder): Move[] {
@@ -140,16 +142,20 @@ export function lineForKeeper(line: Line): Line {
 
 /**
  * Whether an order of the first entries was merged into one of the keeper's.
- * @param source of the report that asks. The stronger source itself may still name another buyer.
+ * @param main of the report that asks. The keeper's source, and a yet stronger one, may still name another buyer.
  */
 export function isMergedInto(
   entries: readonly LedgerEntry[],
   kept: readonly LedgerEntry[],
-  source?: string,
+  main?: LedgerEntry,
 ): boolean {
+  const yields = (record: LedgerEntry) =>
+    main !== undefined &&
+    (record.source === main.source ||
+      (isActiveRecord(main) && outranks(main, record) && areCopies(main, record)));
   // A customer who has had the stronger record too has lost the order to another buyer, and not by a merge.
   const isForeign = (record: LedgerEntry) =>
-    record.source !== source && !entries.some((one) => placesOrder(one) && one.source === record.source);
+    !yields(record) && !entries.some((one) => placesOrder(one) && one.source === record.source);
   return entries.some(
     (left) =>
       left.move === 'out' &&

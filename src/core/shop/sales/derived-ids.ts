@@ -32,3 +32,11 @@ export function derivedId(sha256: Sha256, name: string): string {
 export function isDerivedId(appendId: string): boolean {
   return appendId[14] === '8';
 }
+
+/**
+ * Whether one of two tracked entries has lost its id, so that only number and time identify it. A message's id is never
+ * a derived one, until the restore of a removed customer replaces it.
+ */
+export function isOneRestored(id: string, otherId: string): boolean {
+  return isDerivedId(id) !== isDerivedId(otherId);
+}

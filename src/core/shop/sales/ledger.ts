@@ -35,7 +35,7 @@
  * - `sales-view.ts` lists a reader's orders, and the events that a person's fold skips or adds.
  */
 
-import { derivedId, followingName, type Sha256 } from './derived-ids.js';
+import { derivedId, followingName, isOneRestored, type Sha256 } from './derived-ids.js';
 import { EntryIndex } from './entry-index.js';
 import { entryOf, isCharge, type LedgerEntry, restated } from './ledger-entry.js';
 import { OrderTimeRepairs } from './order-time-repairs.js';
@@ -100,7 +100,7 @@ export class Ledger {
    */
   find(
     customerId: string,
-    { source, entrance, shop, namesakeId }: Omit<Report, 'lines'>,
+    { source, entrance, shop, namesakeId, asOfMs, move }: Omit<Report, 'lines'>,
     line: Line,
   ): LedgerEntry | undefined {
     const kind = entryKindOf(line.type)!;
@@ -110,6 +110,11 @@ export class Ledger {
     const isOfFile = (one: LedgerEntry) => entrance === 'file' && one.entrance !== 'report';
     const found = entries.find((one) => one.source === source) ?? entries.find(isOfFile);
     const { orderId } = parseSaleData(line.data);
+    if (found === undefined && entrance === 'tracking' && move !== undefined && orderId !== undefined)
+      return this.index
+        .withNumber(orderKey(orderId))
+        .filter((one) => one.customerId === customerId && one.kind === kind && one.entrance === entrance)
+        .find((one) => one.asOfMs === asOfMs && isOneRestored(one.id, line.id));
     if (
       found !== undefined ||
       entrance !== 'report' ||

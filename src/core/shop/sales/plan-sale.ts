@@ -152,10 +152,10 @@ function holdingsOf(fresh: readonly LedgerEntry[], own: Holder, others: readonly
 }
 
 /** Returns the unlinked customer into whose order the person's copy was merged. */
-function keeperIn(holdings: readonly Holding[], { source }: LedgerEntry): Holding | undefined {
+function keeperIn(holdings: readonly Holding[], main: LedgerEntry): Holding | undefined {
   const formers = holdings.filter(({ isLinked, ledger }) => isLinked && ledger.hasMovesOut);
   return holdings.find(
-    (one) => !one.isLinked && formers.some(({ entries }) => isMergedInto(entries, one.entries, source)),
+    (one) => !one.isLinked && formers.some(({ entries }) => isMergedInto(entries, one.entries, main)),
   );
 }
 
