@@ -113,7 +113,7 @@ function newOrder() {
     (await collect(shop.client.identifiers.review()))
       .filter(({ kind, value }) => kind === 'order' && value === String(number))
       .map(({ reason }) => reason);
-  return { number, userId, email, track, post, report, ways, holders, review };
+  return { number, userId, email, track, post, report, importing, ways, holders, review };
 }
 
 type Way = keyof ReturnType<typeof newOrder>['ways'];
@@ -304,6 +304,35 @@ describe.for(['a report', 'a tracked user'] as const)('after the merge of %s', (
     await ways[way]();
     await ways['a webhook']();
     expect(await holders()).toEqual({});
+  });
+});
+
+describe('a merged file of an order and its refund', () => {
+  const PERSONAL = 'Ana has moved';
+
+  /** @param when whether the refund is imported before or after the merge */
+  async function merged(when: string) {
+    const order = newOrder();
+    const line = (type: string, data: object) =>
+      JSON.stringify({
+        customerId: `file-${order.number}`,
+        type,
+        occurredAt: PLACED_AT,
+        data: { orderId: String(order.number), ...data },
+        metadata: { note: PERSONAL },
+      });
+    const placed = line('order-placed', { itemCount: 1, total: euros(50) });
+    const file = `${placed}\n${line('payment-refunded', { amount: euros(20), reason: PERSONAL })}`;
+    await order.importing(when === 'before' ? file : placed);
+    await order.ways['a webhook']();
+    for (const _ of ['first', 'repeat']) await order.importing(file);
+    expect(await order.holders()).toEqual({ buyer: [30, 50] });
+    return { ...order, file, buyer: (await shop.client.person({ email: order.email }))! };
+  }
+
+  it.for(['before', 'after'])("gives the shop's buyer no free text from %s the merge", async (when) => {
+    const { buyer } = await merged(when);
+    expect(JSON.stringify(await shop.events(buyer.id))).not.toContain(PERSONAL);
   });
 });
 

@@ -136,8 +136,10 @@ function movesOf({ holding, records }: HeldOrder, kept: HeldOrder): Move[] {
 }
 
 /** The keeper may be another person, whose stream must not get a message's context or a report's free text. */
-export function lineForKeeper(line: Line): Line {
-  return { ...line, metadata: impersonalMetadata(line.metadata) };
+export function lineForKeeper<Stated extends Pick<Line, 'data' | 'metadata'>>(line: Stated): Stated {
+  const { reason, ...rest } = Object(line.data);
+  const data = reason === undefined ? line.data : rest;
+  return { ...line, data, metadata: impersonalMetadata(line.metadata) };
 }
 
 /**

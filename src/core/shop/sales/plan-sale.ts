@@ -47,6 +47,8 @@ export interface SalePlan extends Step {
   readonly warnings: readonly WarningCode[];
   /** If true, an unlinked customer may have the order from another source. Call `planMerge` once this plan is stored. */
   readonly mayMerge?: boolean;
+  /** If true, the customer has the person's merged order, so the report's lines must pass `lineForKeeper`. */
+  readonly isKeeper?: boolean;
   /** If true, store nothing: the source has since given the order to a buyer who was removed. */
   readonly isOutdated?: boolean;
   /** If true, store nothing: the report has no internal id, and matches several orders. */
@@ -127,6 +129,7 @@ export function planSale(
       .filter((one) => one !== holder && !formerHolders.includes(one))
       .flatMap((one) => timeRepairOf(main, one)),
     warnings,
+    isKeeper,
     mayMerge: holdings.some(
       (one) => one !== holder && !(one.isLinked && holder.isLinked) && haveCopies(held, one.entries),
     ),

@@ -4,6 +4,7 @@
  */
 import { RingfoldError } from '../../../../core/errors.js';
 import { takesBillingName } from '../../../../core/shop/sales/buyer-names.js';
+import { lineForKeeper } from '../../../../core/shop/sales/copies-of-other-sources.js';
 import { decide } from '../../../../core/shop/sales/decide.js';
 import {
   asOneAppend,
@@ -143,9 +144,9 @@ export class SalesBatch {
     this.#submit(
       record,
       appends.filter((append) => !elsewhere.includes(append)),
-      first.customerId,
+      first,
     );
-    this.#submit(record, elsewhere, plan.customerId);
+    this.#submit(record, elsewhere, plan);
     const isRefused = appends.some((append) => this.decisions.get(append) instanceof RingfoldError);
     if (!isRefused) {
       this.#addMoves(part, moves);
@@ -207,7 +208,7 @@ export class SalesBatch {
     const isTruncated = this.#context.hasRetention && lacksStart;
     for (const append of appends) this.decisions.set(append, 'repeated');
     if (report.asOfMs === undefined || isTruncated || !isFormerBuyer(report, holder)) return;
-    this.#submit(record, appends, customerId, this.#context.policy.onOverlap ?? 'fail');
+    this.#submit(record, appends, first, this.#context.policy.onOverlap ?? 'fail');
     if (appends.some((append) => this.decisions.get(append) instanceof RingfoldError)) return;
     for (const step of stepsOutOf(report, holder)) this.#addMoveStep(record, appends.at(-1)!, step);
     record.remark(MOVED_TO_REMOVED, first);
@@ -216,9 +217,10 @@ export class SalesBatch {
   #submit(
     record: SaleRecord,
     appends: readonly NumberedAppend[],
-    customerId: string,
+    holder: Pick<SalePlan, 'customerId' | 'isKeeper'>,
     onOverlap?: OnOverlap,
   ): void {
+    const { customerId, isKeeper } = holder;
     const { policy, changes } = this.#context;
     if (appends.length === 0) return;
     const { ledger } = this.#streamOf(customerId);
@@ -228,9 +230,10 @@ export class SalesBatch {
     record.replacesMisreading = policy.onChange !== 'skip' && isMisreadSale(ledger, customerId, routed);
     const isNamesake = routed.namesakeId !== undefined;
     const submissions = appends.flatMap((given) => {
+      const sent = isKeeper ? { ...given, events: given.events.map(lineForKeeper) } : given;
       const append = isNamesake
-        ? { ...given, appendId: routedId(ledger, routed, given.events[0]!), contentAppendId: undefined }
-        : given;
+        ? { ...sent, appendId: routedId(ledger, routed, given.events[0]!), contentAppendId: undefined }
+        : sent;
       return this.#submissionOf(record, { given, append }, customerId) ?? [];
     });
     const [main] = submissions;
@@ -268,7 +271,7 @@ export class SalesBatch {
       if (!waits || lines[at]!.refusal === undefined) this.#take(record, submission, lines[at]!, customerId);
     }
     if (waiting.length > 0)
-      this.#postponed.push(() => this.#submit(record, waiting, customerId, policy.onOverlap ?? 'fail'));
+      this.#postponed.push(() => this.#submit(record, waiting, holder, policy.onOverlap ?? 'fail'));
     if (report.asOfMs !== undefined)
       record.embedded = submissions
         .filter((_, at) => at > 0 && lines[at]!.events.length === 0 && !lines[at]!.refusal)
