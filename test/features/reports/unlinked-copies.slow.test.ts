@@ -334,6 +334,13 @@ describe('a merged file of an order and its refund', () => {
     const { buyer } = await merged(when);
     expect(JSON.stringify(await shop.events(buyer.id))).not.toContain(PERSONAL);
   });
+
+  it("stays out once the shop's buyer is removed", async () => {
+    const { buyer, importing, file, holders } = await merged('before');
+    await shop.client.persons.remove(buyer);
+    await importing(file);
+    expect(await holders()).toEqual({});
+  });
 });
 
 describe('a plain append', () => {

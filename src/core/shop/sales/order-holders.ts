@@ -182,6 +182,17 @@ export function hasMovedToNobody(main: LedgerEntry, holdings: readonly Holding[]
   return copies.every(({ move }) => move === 'out') && copies.some((entry) => dateOf(entry) > dateOf(main));
 }
 
+/**
+ * Whether a custom file repeats a line that has left its customer, and that nobody has now. A removal suppresses no name
+ * for such a line, so only the voided entry shows that it was removed with its new holder.
+ */
+export function repeatsRemovedLine(main: LedgerEntry, holdings: readonly Holding[]): boolean {
+  if (main.entrance !== 'file' || !isAdHoc(main)) return false;
+  const isLine = (entry: LedgerEntry) => isSameEntry(entry, main);
+  const stored = holdings.flatMap(({ entries }) => entries.filter(isLine));
+  return holdings[0]!.entries.some(isLine) && stored.every(({ move }) => move === 'out');
+}
+
 /** Whether a report's first entry restates one that its own customer has stored. */
 export function isSameEntry(stored: LedgerEntry, main: LedgerEntry): boolean {
   const isOneName = stored.id === main.id && stored.source === main.source;

@@ -32,6 +32,7 @@ import {
   isCopy,
   isSameEntry,
   latestHolderOf,
+  repeatsRemovedLine,
 } from './order-holders.js';
 import type { Report } from './report.js';
 import { entriesOf } from './report-draft.js';
@@ -99,7 +100,8 @@ export function planSale(
     ...ownHolding,
     entries: entriesBefore(ownHolding.entries, main, before),
   });
-  if (hasMovedToNobody(main, earlier)) return { ...unmoved, isOutdated: true, warnings: ['older'] };
+  if (hasMovedToNobody(main, earlier) || repeatsRemovedLine(main, holdings))
+    return { ...unmoved, isOutdated: true, warnings: ['older'] };
   if (others.length === 0) return unmoved;
 
   const chosen = isCharge(main)
