@@ -20,6 +20,7 @@ import type { Withdrawal } from '../../core/shop/suppression.js';
 import { groupBy } from '../../lib/collections/group-by.js';
 import { within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
+import { waitingForLeader } from '../base/patient-calls.js';
 import { currentCustomer, foldBuiltInFields } from '../base/read-built-in-customer.js';
 import { type FeatureCalls, InnerContext, LINEARIZABLE } from '../base/reserved-streams.js';
 import { type IdentityState, identity } from '../identity/aggregates.js';
@@ -68,7 +69,9 @@ export class RemovalCleanup {
   async prepare(request: RemoveRequest, context: CallContext): Promise<() => Promise<unknown>> {
     const { customerId } = request;
     const isWhole = request.aggregateType === undefined;
-    let leaving = await this.#read(customerId, context);
+    const { clock } = this.#people.services;
+    const read = () => waitingForLeader(clock, context, () => this.#read(customerId, context));
+    let leaving = await read();
     let reconcileAfter = async (): Promise<unknown> => undefined;
     const { reconciler, streams } = this.#people.profiles;
     if (streams.keepsTimes && bearsOnConsents(leaving, isWhole)) {
@@ -78,7 +81,7 @@ export class RemovalCleanup {
           const decided = leaving;
           const ids = await this.#decide(decided, isWhole, limited);
           // A statement may have come meanwhile.
-          leaving = await this.#read(customerId, context);
+          leaving = await read();
           return consentsText(leaving) === consentsText(decided) ? ids : undefined;
         });
         reconcileAfter = () => Promise.all(heirIds.map((id) => reconciler.reconcileOrMark(id, context)));
@@ -88,7 +91,6 @@ export class RemovalCleanup {
       }
     }
     return () => {
-      const { clock } = this.#people.services;
       const reconciled = reconcileAfter().catch((thrown) =>
         this.#logger.warn({ code: RingfoldError.from(thrown).code }, UNRECONCILED),
       );

@@ -6,8 +6,8 @@ import { isMergedInto, mayHaveCopies } from '../../core/shop/sales/copies-of-oth
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { orderKey } from '../../core/shop/sales/payment-references.js';
 import { HOLDERS_PER_KEY_MAX, hasBuiltInIndex } from '../base/find-customers-by-index.js';
+import { waitingForIndexes } from '../base/patient-calls.js';
 import { findAll } from '../base/reserved-streams.js';
-import { waitingForIndexes } from '../base/wait-for-index.js';
 import { entriesHeldBy } from '../identity/sales-for-removal.js';
 import type { IdentityServices } from '../identity/services.js';
 

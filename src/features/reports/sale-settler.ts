@@ -26,8 +26,8 @@ import {
 import { saleNameOf } from '../../core/shop/sales/suppression-names.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { searchHolders } from '../base/find-customers-by-index.js';
+import { waitingForIndexes } from '../base/patient-calls.js';
 import { InnerContext } from '../base/reserved-streams.js';
-import { waitingForIndexes } from '../base/wait-for-index.js';
 import { IDENTITY_LIMITS } from '../identity/limits.js';
 import { entryFieldsOf, isSaleMark, type Mark, type SaleMark, type TaskOf } from '../identity/sale-marks.js';
 import { entriesHeldBy } from '../identity/sales-for-removal.js';
