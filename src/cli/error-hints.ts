@@ -69,7 +69,7 @@ export function hintOf(
   if (code === 'INVALID_CHECKPOINT' && details.reason !== undefined) return checkpointHint(details);
   // The usual hints are about appends. These messages already say what to do.
   if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
-  if (code === 'REVISION_CONFLICT' && (command === 'values' || message.includes('`ringfold person`')))
+  if (code === 'REVISION_CONFLICT' && (command === 'values' || /`ringfold person`|--alone/.test(message)))
     return '';
   if (details.hasStopped !== undefined) return 'see docs/reference/models.md#when-a-view-fails';
   // The usual hints ask for another --model, which would not help here.

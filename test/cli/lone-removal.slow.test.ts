@@ -28,6 +28,7 @@ it('refuses a linked customer, and names who would keep their data', async () =>
     const { exitCode, stdout, stderr } = await removeAs(token, eva, '--receipt');
     expect([exitCode, stdout]).toEqual([4, '']);
     for (const word of [guest, '--person', '--alone']) expect(stderr).toContain(word);
+    expect(stderr).not.toContain('append');
   }
   expect(await statuses()).toEqual(['found', 'found']);
 });
