@@ -121,7 +121,7 @@ describe('an address without a street', () => {
     const email = newEmail();
     await shop.client.report({ source: 'app', customerId: 'ida', asOf: day(1), profile: { address: WHOLE } });
     await shop.import(`Email,Total Orders\n${email},0\n`);
-    await shop.client.link('ida', email);
+    await shop.client.link('ida', (await shop.client.person({ email }))!.id);
     await shop.import(list(email), '--as-of', day(2).toISOString());
     expect(await addressOf(email)).toEqual(WHOLE);
   });

@@ -262,6 +262,7 @@ describe('a withdrawal after the backup', () => {
     await source.backUp(repository);
     for (const id of ['ana', 'ben']) await source.client.remove(id);
     await source.subscribe('ben');
+    await source.client.append('ben', { ...GIVEN, occurredAt: await aMomentBetween() });
     const third = await source.backUp(repository);
     expect(await (await restored(first)).client.get('ana')).toMatchObject({ status: 'removed' });
     expect(await (await restored(third)).consenting('ana', 'ben')).toEqual(['ben']);
@@ -349,9 +350,10 @@ describe('a withdrawal after the backup', () => {
     await source.client.remove('ana');
     for (const _ of [1, 2]) await source.must('restore', first, '--customer', 'ana');
     expect([await typesOf(source, 'ana'), await source.consenting('ana')]).toEqual([types, []]);
+    // The cluster itself keeps the withdrawal of a removed customer, whatever the backups know.
     await source.client.remove('ana');
     await source.must('restore', first, '--customer', 'ana', '--ignore-ledger');
-    expect(await source.consenting('ana')).toEqual(['ana']);
+    expect([await typesOf(source, 'ana'), await source.consenting('ana')]).toEqual([types, []]);
   });
 
   it('stands with --until in a backup that is one file', async () => {

@@ -116,7 +116,13 @@ export class Oracle {
     this.facts.set(customerId, facts.with(facts.indexOf(earlier), fact));
   }
 
+  /** The customer's partners inherit the person's withdrawals. */
   remove(customerId: string): void {
+    const withdrawals = (this.persons().find((ids) => ids.includes(customerId)) ?? [])
+      .flatMap((id) => this.facts.get(id)!)
+      .filter((fact) => fact.kind === 'consent' && !fact.isGiven);
+    for (const id of this.links.filter((pair) => pair.includes(customerId)).flat())
+      for (const withdrawal of withdrawals) this.add(id, withdrawal);
     this.facts.delete(customerId);
     this.links = this.links.filter((pair) => !pair.includes(customerId));
   }
