@@ -188,6 +188,26 @@ it('ends the row of the review once the two are linked, and counts the order onc
   expect((await sqlAt(shop.node.address).rows(sql)).flat().map(Number)).toEqual([1, 5000]);
 });
 
+it('tells an import that a reported order has moved to its buyer', async () => {
+  const { ways, email, number } = newOrder();
+  await ways['a report']();
+  const { reconciliation, output } = await shop.import(table([shopifyOrder(email, number, 50)]));
+  expect(reconciliation.remarks).toMatchObject([{ code: 'moved', count: 1 }]);
+  expect(output).toContain('The corrected events record the move.');
+});
+
+it("tells an import that its order counts for the shop's buyer", async () => {
+  const { ways, number } = newOrder();
+  await ways['a webhook']();
+  const data = { orderId: String(number), itemCount: 1, total: euros(50) };
+  const line = { customerId: `file-${number}`, type: 'order-placed', occurredAt: PLACED_AT, data };
+  for (const _ of ['first', 'repeat']) {
+    const { output } = await shop.import(JSON.stringify(line));
+    expect(output).toContain('belongs to another customer, and counts there');
+    expect(output).not.toContain('--on-change');
+  }
+});
+
 it("follows the shop when it gives the order to the copy's customer", async () => {
   const { ways, report, holders, userId, number } = newOrder();
   await report({}, { source: 'shopify', customerId: `first-${number}` });

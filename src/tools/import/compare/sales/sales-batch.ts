@@ -40,6 +40,7 @@ import { repairMetadataOf, storedReportOf } from '../../../../core/shop/sales/st
 import { reportedSaleOf } from '../../../../core/shop/sales/suppression-names.js';
 import { isKnownSource } from '../../../../core/shop/vendors.js';
 import { isSame } from '../../../../lib/json/json-equality.js';
+import type { Remark } from '../../../../sources/remark.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import type { OnOverlap } from '../../option-values.js';
 import type { Decision, WritePolicy } from '../comparison.js';
@@ -157,7 +158,9 @@ export class SalesBatch {
     if (sale !== undefined) this.namedSales.push({ customerId: first.customerId, sale });
     for (const code of ['maybe-other-customer', 'correction-stays'] as const)
       if (plan.warnings.includes(code)) record.remark(WARNING_REMARKS[code], first);
-    if (plan.warnings.includes('other-customer'))
+    if (plan.isKeeper)
+      record.remark(WARNING_REMARKS['other-customer'], { ...first, customerId: plan.customerId });
+    else if (plan.warnings.includes('other-customer'))
       for (const append of appends)
         record.remark(PAID_BY_OTHER_ID, { ...append, customerId: plan.customerId }, append.events);
   }
@@ -182,19 +185,19 @@ export class SalesBatch {
     return [own, candidates.map(holderOf)];
   }
 
-  #addMoves({ record, appends }: RecordPart, moves: readonly Move[]): void {
+  #addMoves({ record, appends }: RecordPart, moves: readonly Move[], remark?: Remark): void {
     let step = nextStep(moves, 'report', 'stored');
-    while (step !== undefined) step = nextStep(moves, step, this.#addMoveStep(record, appends.at(-1)!, step));
+    while (step !== undefined)
+      step = nextStep(moves, step, this.#addMoveStep(record, appends.at(-1)!, step, remark));
   }
 
   /** Each candidate may have a copy, and each round merges one. */
   #merge(part: RecordPart): void {
     for (const _ of part.candidates) {
-      const moves = planMerge(part.record.report, ...this.#holdersOf(part));
-      this.#addMoves(
-        part,
-        moves.filter((move) => this.#reserve(move)),
-      );
+      const [own, others] = this.#holdersOf(part);
+      const moves = planMerge(part.record.report, own, others).filter((move) => this.#reserve(move));
+      const leaves = others.some((one) => !one.isLinked && one.customerId === moves[0]?.moveIn.customerId);
+      this.#addMoves(part, moves, WARNING_REMARKS[leaves ? 'other-customer' : 'moved']);
     }
   }
 
@@ -359,8 +362,11 @@ export class SalesBatch {
     );
   }
 
-  /** Plans the append for one half of a move. It is sent with `cause`, the line of the file that has led to the move. */
-  #addMoveStep(record: SaleRecord, cause: NumberedAppend, step: Step): StepOutcome {
+  /**
+   * Plans the append for one half of a move. It is sent with `cause`, the line of the file that has led to the move.
+   * @param remark replaces the usual remark on the move
+   */
+  #addMoveStep(record: SaleRecord, cause: NumberedAppend, step: Step, remark?: Remark): StepOutcome {
     const { customerId } = step;
     const stream = this.#streamOf(customerId);
     const { report } = routeReport({ customerId, ledger: stream.ledger }, step.report);
@@ -382,7 +388,8 @@ export class SalesBatch {
       this.#add(cause, [stream.plan({ ...append, move: report.move })]);
     }
     if (report.move === 'in') {
-      if (report.source === record.report.source && record.report.asOfMs !== undefined)
+      if (remark !== undefined) record.remark(remark, { ...cause, customerId });
+      else if (report.source === record.report.source && record.report.asOfMs !== undefined)
         record.remark(WARNING_REMARKS.moved, { ...cause, customerId });
       else record.remark(PAID_BY_OTHER_ID, { ...line, customerId }, report.lines);
     }

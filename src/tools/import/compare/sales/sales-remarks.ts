@@ -203,6 +203,11 @@ export const TRUNCATED: Remark = {
     'that another source had reported there counts twice.',
 };
 
+const MOVED: Remark = {
+  code: 'moved',
+  text: (count) => `For ${counted(count, 'line')}: ${WARNINGS.moved} The corrected events record the move.`,
+};
+
 export const WARNING_REMARKS = {
   ...(Object.fromEntries(
     Object.entries(WARNINGS).map(([code, text]): [string, Remark] => [
@@ -212,6 +217,7 @@ export const WARNING_REMARKS = {
   ) as Record<WarningCode, Remark>),
   'may-count-twice': MAY_COUNT_TWICE,
   misread: AMOUNT_MISREAD,
+  moved: MOVED,
 };
 
 /** Returns the remarks on a line, each with the events whose money it is about. */
