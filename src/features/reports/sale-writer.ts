@@ -213,10 +213,12 @@ class SaleWrite {
     const entry = mainEntryAt(this.#holder!, this.#request.report);
     const settlement = new Settlement(this.#streams, entry, { before: 'held', mayVoid: false });
     const blocked = await settlement.run();
-    const { keeperId } = settlement;
+    const { keeperId, keeperEvents } = settlement;
     if (keeperId !== undefined) {
       const warnings: SaleWarning[] = [keeperId === customerId ? 'moved' : 'other-customer'];
-      this.#record({ ...NOTHING_STORED, customerId: keeperId, warnings });
+      // The answer lists only the events of the customer that it names.
+      if (keeperId !== customerId) this.#outcome = { ...this.#outcome!, events: [] };
+      this.#record({ ...NOTHING_STORED, customerId: keeperId, events: keeperEvents, warnings });
     }
     if (blocked !== undefined) this.#warn('not-moved');
     return blocked === undefined;

@@ -5,7 +5,7 @@ import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { type Step, stepsOutOf } from '../../core/shop/sales/moves-between-customers.js';
 import { planMerge, planSale } from '../../core/shop/sales/plan-sale.js';
 import { best } from '../../core/shop/sales/rank.js';
-import type { Report } from '../../core/shop/sales/report.js';
+import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import {
   copiesIn,
   isTakenBackByHand,
@@ -68,6 +68,8 @@ export async function settleInOrder(
 export class Settlement {
   /** The customer who has got the records of two sources. Undefined if nothing was merged. */
   keeperId: string | undefined;
+  /** The events that the merge has appended to that customer. */
+  readonly keeperEvents: NewSaleEvent[] = [];
   readonly #streams: SaleStreams;
   readonly #mayVoid: boolean;
   #entry: LedgerEntry;
@@ -133,7 +135,10 @@ export class Settlement {
       stepsIn: needed.map(({ moveIn }) => moveIn),
     };
     const end = await writer.store(moves);
-    if (moves !== planned && writer.hasMovedOut) this.keeperId = moves[0]!.moveIn.customerId;
+    if (moves !== planned && writer.hasMovedOut) {
+      this.keeperId = moves[0]!.moveIn.customerId;
+      this.keeperEvents.push(...writer.events);
+    }
     return end === 'blocked' || undefined;
   }
 

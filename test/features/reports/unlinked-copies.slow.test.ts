@@ -208,6 +208,17 @@ it("tells an import that its order counts for the shop's buyer", async () => {
   }
 });
 
+it("answers a merged report with the events of the shop's buyer", async () => {
+  const { ways, email } = newOrder();
+  await ways['an export']();
+  const buyerId = await shop.idOf(email);
+  const before = await shop.events(buyerId);
+  const { status, customerId, events } = await ways['a report']();
+  const appended = (await shop.events(buyerId)).slice(before.length);
+  expect([status, customerId]).toEqual(['stored', buyerId]);
+  expect(events).toEqual(appended.map(({ type, data }) => ({ type, data })));
+});
+
 it("follows the shop when it gives the order to the copy's customer", async () => {
   const { ways, report, holders, userId, number } = newOrder();
   await report({}, { source: 'shopify', customerId: `first-${number}` });
