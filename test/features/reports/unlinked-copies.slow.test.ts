@@ -398,6 +398,22 @@ describe('a plain append', () => {
     expect(await shop.sums(userId)).toMatchObject({ orders: 1, placed: 50, paid: 50 });
   });
 
+  it("without a time keeps the time of a linked customer's order", async () => {
+    const { ways, userId, email, number } = newOrder();
+    await ways['an export']();
+    await shop.client.report({
+      source: 'app',
+      customerId: userId,
+      asOf: new Date(LATER),
+      profile: { email },
+    });
+    await shop.client.append(userId, placed(number));
+    const atMs = Date.parse(PLACED_AT);
+    expect((await shop.client.person(userId))!.state).toMatchObject({
+      orders: { placed: 1, firstAtMs: atMs, lastAtMs: atMs },
+    });
+  });
+
   it('and another one stay two orders', async () => {
     const { ways, userId, number } = newOrder();
     await ways['a report']();

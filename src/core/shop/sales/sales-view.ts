@@ -153,15 +153,19 @@ function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments
       (equal) => best(byStream(equal), ({ length }) => [length])!,
     );
   const completed = streams.map((own) => withoutRepeats([...new Set([...own, ...ofOthers])]));
+  // An append without a time must not replace the time that a source has stated.
+  const isUndatedAppend = value?.winner?.entrance === 'append' && value.winner.atMs === undefined;
+  const dated = isUndatedAppend ? value.order.placings.find(({ atMs }) => atMs !== undefined) : undefined;
+  const preferredId = (dated ?? value?.winner)?.customerId;
   const kept = best([...completed, ...streams, withoutRepeats(all), all, []], (events) => {
     const { count, amounts } = lackOf(events);
-    const isOfWinner = kind === 'order' && events.some((one) => one.customerId === value?.winner?.customerId);
+    const isPreferred = kind === 'order' && events.some((one) => one.customerId === preferredId);
     const lackingMinor = amounts.reduce((sum, { amountMinor }) => sum + Math.abs(amountMinor), 0);
     return [
       isNothing(lackOf(events)),
       count === 0,
       count > 0,
-      isOfWinner,
+      isPreferred,
       amounts.every(({ amountMinor }) => amountMinor > 0),
       -lackingMinor,
     ];
