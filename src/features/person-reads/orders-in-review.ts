@@ -1,30 +1,40 @@
 /** Lists the orders that two sources have stored for customers who are not linked. */
+import { LRUCache } from 'lru-cache';
 import type { FoundCustomer } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { ListedRefusal } from '../../core/shop/people.js';
 import { isMergedInto, mayHaveCopies } from '../../core/shop/sales/copies-of-other-sources.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { orderKey } from '../../core/shop/sales/payment-references.js';
+import { groupBy } from '../../lib/collections/group-by.js';
 import { HOLDERS_PER_KEY_MAX, hasBuiltInIndex } from '../base/find-customers-by-index.js';
 import { waitingForIndexes } from '../base/patient-calls.js';
 import { findAll } from '../base/reserved-streams.js';
+import { IDENTITY_LIMITS } from '../identity/limits.js';
 import { entriesHeldBy } from '../identity/sales-for-removal.js';
 import type { IdentityServices } from '../identity/services.js';
 
 const INDEX = 'order';
 const NUMBERS_PER_MESSAGE = 1000;
+const CACHED_CUSTOMERS_MAX = 100;
+/** Ledger entries that one call keeps in memory. That is room for the longest stream that it reads, and for as much again. */
+const CACHED_ENTRIES_MAX = 2 * IDENTITY_LIMITS.removedSaleEventsMax;
+
+/** Each customer's ledger entries, by order key. */
+type EntryCache = LRUCache<string, ReadonlyMap<string | undefined, LedgerEntry[]>>;
 
 export async function* ordersInReview(
   services: IdentityServices,
   context: CallContext,
 ): AsyncIterable<ListedRefusal[]> {
   if (!hasBuiltInIndex(services, INDEX)) return;
+  const cache: EntryCache = new LRUCache({ max: CACHED_CUSTOMERS_MAX, maxSize: CACHED_ENTRIES_MAX });
   let count = 0;
   for await (const { key, customerIds } of holdersByNumber(services, context)) {
     // Send an empty batch now and then, because a client gives up on a stream that stays silent.
     if (++count % NUMBERS_PER_MESSAGE === 0) yield [];
     if (customerIds.size > 1 && customerIds.size <= HOLDERS_PER_KEY_MAX)
-      yield await rowsOf(services, key, [...customerIds], context);
+      yield await rowsOf(services, cache, key, [...customerIds], context);
   }
 }
 
@@ -50,17 +60,22 @@ async function* holdersByNumber({ streams, clock }: IdentityServices, context: C
 
 async function rowsOf(
   services: IdentityServices,
+  cache: EntryCache,
   key: string,
   customerIds: readonly string[],
   context: CallContext,
 ): Promise<ListedRefusal[]> {
   const { identities } = services;
   const held = new Map<string, LedgerEntry[]>();
-  for (const id of customerIds.toSorted())
-    held.set(
-      id,
-      (await entriesHeldBy(services, id, context)).filter((entry) => entry.key === key),
-    );
+  for (const id of customerIds.toSorted()) {
+    let byKey = cache.get(id);
+    if (byKey === undefined) {
+      const entries = await entriesHeldBy(services, id, context);
+      byKey = groupBy(entries, (entry) => entry.key);
+      cache.set(id, byKey, { size: entries.length + 1 });
+    }
+    held.set(id, byKey.get(key) ?? []);
+  }
   const rows: ListedRefusal[] = [];
   for (const [customerId, entries] of held)
     for (const [holderId, others] of held) {
