@@ -22,7 +22,10 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
       "columns of a customer list to store as traits, like plan,tier, or '*' for all unread ones",
       parseTraits,
     )
-    .option('--identify', 'find and link persons by their identifiers, as the ready mappings always do')
+    .option(
+      '--identify',
+      'find and link persons with any mapping; no address becomes an id, even from --customer-id',
+    )
     .addOption(new Option('--dates <order>', 'how to read dates like 03/04/2025').choices(DATE_ORDERS))
     .addOption(new Option('--decimal <sign>', 'decimal sign, for amounts like 1,049').choices(DECIMAL_SIGNS))
     .option(
