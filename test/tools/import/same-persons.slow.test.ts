@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { startRealNode } from '../../support/real-node.js';
 import { ImportedFiles } from '../imported-files.js';
+import { storeUnder } from './earlier-version.js';
 
 const LIST = 'Customer ID,First Name,Last Name,Email,Phone,Accepts Email Marketing,Total Orders';
 const ORDERS = 'Name,Email,Billing Name,Phone,Total,Created at,Financial Status,Currency,Lineitem quantity';
@@ -286,16 +287,28 @@ describe('--identify', () => {
   });
 });
 
-it('warns if a placeholder becomes a customer id', async () => {
-  const lines = [ORDERS, order(1, 'X', '', '').replace('X~@', 'none@')].map(newTrial());
-  expect((await imported(lines)).printed).toContain('placeholder-address');
-});
+it.for([
+  { words: [], persons: ['Max Noor 40', 'Ola Pratt 70'] },
+  { words: ['--customer-id=Email', '--identify'], persons: ['Max Noor 40', 'Ola Pratt 70'] },
+  { words: ['--customer-id=Email'], persons: ['Ola Pratt 110'] },
+])(
+  'warns only if a placeholder becomes a customer id, with the options $words',
+  async ({ words, persons }) => {
+    const rows = [order(40, 'X', 'Max Noor', ''), order(70, 'X', 'Ola Pratt', '')];
+    const lines = [ORDERS, ...rows.map((one) => one.replace('X~@', 'none@'))].map(newTrial());
+    const found = await personsFrom(async () => {
+      const { printed } = await imported(lines, ...words);
+      expect(printed.includes('placeholder-address')).toBe(persons.length === 1);
+    });
+    expect(found).toEqual(persons);
+  },
+);
 
 it('reports relatives whom an earlier version has joined, with a remedy that works', async () => {
   const trial = newTrial();
   const lines = [ORDERS, order(40, 'max', 'Max Noor'), order(70, 'ola', 'Ola Pratt')].map(trial);
   const found = await personsFrom(async () => {
-    await imported(lines, '--customer-id', 'Phone');
+    await storeUnder(files.client, trial(PHONE), lines.join('\n'));
     const { events, printed } = await imported(lines);
     expect([events, printed]).toEqual([0, expect.stringContaining('several-people')]);
     expect((await files.client.person(trial(PHONE)))!.customers[0]!.identifiers).toEqual([]);

@@ -1,19 +1,14 @@
-import { isEmail, isJunkEmail } from '../../../core/shop/email-address.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { Remarks } from '../report/remarks.js';
 import type { EvidenceFinder, ResolvedRecord } from './candidate-customers.js';
 import type { AddressClaims } from './email-claims.js';
 import type { AssignedRecord, Candidates, IdScheme } from './id-scheme.js';
-import { PLACEHOLDER } from './match-remarks.js';
 
 /** Assigns customer ids for a user's own mapping without `--identify`. A new customer gets the id that the file gives. */
 export class GivenIds implements IdScheme {
-  readonly #remarks: Remarks;
   readonly #finder: EvidenceFinder;
   readonly #addresses: AddressClaims;
 
-  constructor(remarks: Remarks, finder: EvidenceFinder, addresses: AddressClaims) {
-    this.#remarks = remarks;
+  constructor(finder: EvidenceFinder, addresses: AddressClaims) {
     this.#finder = finder;
     this.#addresses = addresses;
   }
@@ -32,12 +27,8 @@ export class GivenIds implements IdScheme {
 
   async assign(accepted: readonly ResolvedRecord[]): Promise<AssignedRecord[]> {
     await this.#addresses.claim(accepted);
-    return accepted.map(({ record: { appends }, resolution: { customerId } }) => {
-      if (isEmail(customerId) && isJunkEmail(customerId))
-        this.#remarks.add(PLACEHOLDER, { lineNumber: appends[0]!.lineNumber, customerId });
-      return {
-        appends: appends.map((one) => (one.customerId === customerId ? one : { ...one, customerId })),
-      };
-    });
+    return accepted.map(({ record: { appends }, resolution: { customerId } }) => ({
+      appends: appends.map((one) => (one.customerId === customerId ? one : { ...one, customerId })),
+    }));
   }
 }

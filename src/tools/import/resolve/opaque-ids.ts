@@ -120,6 +120,7 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
         if (isRemoved(resolved)) this.#removed.set(resolved.resolution.customerId, resolved);
         // A sale that stays under its contact address claims no identifiers.
         if (isRemoved(resolved) || resolved.resolution.buyer === 'contact') return undefined;
+        if (resolved.resolution.isMixed) return undefined;
         const choice = this.#choiceOf(resolved.record, resolved.resolution);
         const { customerId, duplicateIds, ids, record } = choice;
         const keys = [customerId, ...duplicateIds, ...Object.values(ids), record.person.contact];
@@ -311,8 +312,8 @@ function unidentified(
   { appends }: LookedUpRecord,
   { buyer, customerId }: Resolution,
 ): readonly NumberedAppend[] {
-  if (buyer !== 'contact') return appends;
-  return forContact(appends.filter(isSale)).map((append) => ({ ...append, customerId }));
+  const kept = buyer === 'contact' ? forContact(appends.filter(isSale)) : appends;
+  return kept.map((append) => ({ ...append, customerId }));
 }
 
 /**

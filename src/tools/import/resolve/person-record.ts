@@ -27,6 +27,8 @@ export interface Resolution {
   readonly isAddressOfOther?: boolean;
   /** The customer's id is an address that it has never had, so it must not claim that address. */
   readonly hasForeignId?: boolean;
+  /** An earlier release may have stored several people in this customer, so it must claim none of their identifiers. */
+  readonly isMixed?: boolean;
   /** Set if the customer must claim the record's email address, which another customer has merely as its id. */
   readonly claimsAddress?: boolean;
   /** For a sale with both a shop account and a contact address: which of the two the chosen customer belongs to. */

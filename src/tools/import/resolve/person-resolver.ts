@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { isEmail, isJunkEmail } from '../../../core/shop/email-address.js';
 import { fieldOf, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import { isCopyOfLine, isPlacedByLedger } from '../../../core/shop/sales/match-imported-order.js';
 import { isFiledWithOthers } from '../../../core/shop/vendor-customer-numbers.js';
@@ -25,6 +26,7 @@ import {
   JOINED,
   ONLY_NUMBER_SHARED,
   PERHAPS_ONE,
+  PLACEHOLDER,
   SEVERAL_PEOPLE,
   SHARED_ID,
   STORED_TWICE,
@@ -173,15 +175,18 @@ export class PersonResolver {
     if (!isByContact || customerId === idOf(record)) this.#decided.set(idOf(record), customerId);
   }
 
-  #remember(record: PersonRecord, evidence: Evidence, resolution: Resolution): Resolution {
-    const { customerId, isNew, isAddressOfOther, duplicateIds = [] } = resolution;
+  #remember(record: PersonRecord, evidence: Evidence, chosen: Resolution): Resolution {
+    const { customerId, isNew, isAddressOfOther, duplicateIds = [] } = chosen;
     const where = { lineNumber: record.appends[0]!.lineNumber, customerId };
     const { own } = evidence;
     const earlier = this.#file.withId(customerId);
     this.#file.add(customerOfFile(customerId, record), orderKeyOf(record));
     const stored = customersIn(evidence).find((customer) => customer.customerId === customerId);
-    if (stored !== undefined && mayBeSeveralPeople(stored, record.person))
-      this.#remarks.add(SEVERAL_PEOPLE, where);
+    const isMixed = stored !== undefined && mayBeSeveralPeople(stored, record.person);
+    if (isMixed) this.#remarks.add(SEVERAL_PEOPLE, where);
+    const resolution = isMixed ? { ...chosen, isMixed } : chosen;
+    const keepsFileId = record.person.isIdChosen && this.#options.identify !== true;
+    if (keepsFileId && isEmail(customerId) && isJunkEmail(customerId)) this.#remarks.add(PLACEHOLDER, where);
     if (isAddressOfOther) this.#remarks.add(ADDRESS_TAKEN_OVER, where);
     else if (customerId !== idOf(record) && !isNew) this.#remarks.add(JOINED, where);
     if (customerId !== idOf(record) || own === 'removed') return resolution;

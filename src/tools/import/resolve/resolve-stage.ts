@@ -126,7 +126,7 @@ export class ResolveStage implements ImportTarget {
       keepsGoing: badLines.keepsGoing,
     });
     const addresses = new AddressClaims(identities, streams, remarks, asOf !== undefined);
-    this.#givenIds = new GivenIds(remarks, finder, addresses);
+    this.#givenIds = new GivenIds(finder, addresses);
     this.#resolver = new PersonResolver(remarks, identities, options);
     this.#payers = new StripePayers(remarks);
     this.#streams = streams;
