@@ -126,12 +126,22 @@ describe.each(Object.entries(MODES))("lists that level 9 took for Shopify's (%s)
     expect(await store.import(club, ...words(2))).toMatchObject({ events: 0 });
     const customerIds = /The customers: (.+?)\. The first/.exec(output)![1]!.split(', ');
     expect(customerIds).toHaveLength(2);
-    for (const customerId of customerIds) await client.remove(customerId);
+    for (const customerId of customerIds)
+      expect(await runAt(store.node, ['remove', customerId, '--alone', '--yes'])).toMatchObject({
+        exitCode: 0,
+      });
     for (const [at, list] of [till, club].entries()) {
       const { output } = await store.import(list, '--on-removed', 'restore', ...words(at + 1));
       expect(output).not.toContain('mixed-lists');
     }
     expect(await names(number)).toEqual(['Kai', 'Lou', 'Mia', 'Ned']);
+    // The withdrawal outlasts the removal, and nothing says which of the two people it belongs to.
+    expect(await mailed(client, domain)).toEqual([]);
+    await client.report({
+      source: 'form',
+      email: `kai${domain}`,
+      profile: { consents: { 'email-marketing': { given: true, at: new Date() } } },
+    });
     expect(await mailed(client, domain)).toEqual([`kai${domain}`]);
   });
 });

@@ -66,8 +66,9 @@ export class MixedCustomers implements Remark {
     return (
       `The customer of ${counted(count, 'row')} also has a row with another name and address. An earlier version may have ` +
       'joined two people by their number in two lists, so the consents from those lists that this file does not confirm ' +
-      'are withdrawn. To separate the people, save what `ringfold events ID` shows of other sources, such as opt-outs, ' +
-      'run `ringfold remove ID`, and import all their files with --on-removed restore. ' +
+      'are withdrawn. To separate the people, save what `ringfold events ID` shows of other sources, ' +
+      'run `ringfold remove ID --alone`, and import all their files with --on-removed restore. The withdrawals may then ' +
+      'bind both people, so report a consent that still holds with the current time as `at`. ' +
       `The customers: ${[...this.#customerIds].join(', ')}.`
     );
   }
