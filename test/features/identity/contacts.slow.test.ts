@@ -1,7 +1,9 @@
 /** The customer id identifies the buyer, and inferred links can end: docs/reference/people.md. All tests share one node. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { storeUnder } from '../../tools/import/earlier-version.js';
 import {
   ConnectedShop,
+  type Hook,
   permutationsOf,
   shopifyCustomer,
   shopifyOptOut,
@@ -125,7 +127,7 @@ describe("an order with a friend's address", () => {
     const [accountId, guestId] = (await store.person({ shopify: `${id}` }))!.customers.map(
       (one) => one.customerId,
     );
-    const words = command === 'unlink' ? [accountId!, guestId!] : [guestId!, '--yes'];
+    const words = command === 'unlink' ? [accountId!, guestId!] : [guestId!, '--alone', '--yes'];
     expect(await store.run(command, ...words)).toMatchObject({ exitCode: 0 });
     expect([...(await store.mailed(mark)), ...(await store.mailed('.invalid'))]).toEqual([]);
     expect((await store.person(accountId!))?.state?.profile.email).not.toBe(gil);
@@ -257,7 +259,11 @@ describe("a guest's tablet", () => {
   });
 });
 
-describe('a number that an import without options has stored', () => {
+describe('a number that an import has stored', () => {
+  /** Stores the objects as an earlier release did: with an address as the customer id, and without identifiers. */
+  const storeEarlier = (email: string, hooks: readonly Hook[], ...words: string[]) =>
+    storeUnder(store.shop.client, email, JSON.stringify(hooks.map(([, , object]) => object)), ...words);
+
   it.for(['import first', 'webhooks first'])(
     'finds its customer after a change of address: %s',
     async (order) => {
@@ -282,14 +288,16 @@ describe('a number that an import without options has stored', () => {
     const hook = (name: string, more = {}) =>
       ['woocommerce', 'customer.updated', { ...WOO_CUSTOMER, id, email: address(name), ...more }] as const;
     await store.import([hook('old'), hook('other', { id: id + 1 })]);
+    const oldId = (await store.person({ email: address('old') }))!.id;
+    const otherId = (await store.person({ email: address('other') }))!.id;
     await store.send(hook('new'), hook('stranger', { id: id + 1, date_created_gmt: '2024-01-01T00:00:00' }));
-    expect(await store.idOf({ email: address('new') })).toBe(address('old'));
-    expect(await store.idOf({ email: address('stranger') })).not.toBe(address('other'));
+    expect(await store.idOf({ email: address('new') })).toBe(oldId);
+    expect(await store.idOf({ email: address('stranger') })).not.toBe(otherId);
   });
 
   it('is listed if only a sale has stored it, and its account has another address', async () => {
     const { id, address } = newNames();
-    await store.import([stripeCharge(`ch_Sole${id}`, `cus_Sole${id}`, address('books'))]);
+    await storeEarlier(address('books'), [stripeCharge(`ch_Sole${id}`, `cus_Sole${id}`, address('books'))]);
     await store.send(stripeCustomer(`cus_Sole${id}`, address('own')));
     expect(await store.review(address('books'))).toMatchObject([{ reason: 'different-addresses' }]);
     const { stderr } = await store.run('export', '--person', `email=${address('books')}`);
@@ -298,15 +306,17 @@ describe('a number that an import without options has stored', () => {
 
   it('finds nobody in another shop, nor under a contact of several accounts', async () => {
     const { id, address } = newNames();
-    await store.import([shopifyCustomer(id, address('other'))], '--source', 'other');
-    await store.import(
+    await storeEarlier(address('other'), [shopifyCustomer(id, address('other'))], '--source', 'other');
+    await storeEarlier(
+      address('other'),
       [shopifyOrder(id, address('other'), { id, email: address('other') })],
       '--source',
       'other',
     );
     await store.send(shopifyCustomer(id, address('own')));
     expect(await store.idOf({ email: address('own') })).not.toBe(address('other'));
-    await store.import(
+    await storeEarlier(
+      address('books'),
       ['A', 'B'].map((name) => stripeCharge(`ch_${name}${id}`, `cus_${name}${id}`, address('books'))),
     );
     await store.send(stripeCustomer(`cus_A${id}`, address('a')));

@@ -146,9 +146,10 @@ it('an imported buyer with only a phone number gets later orders, and stays remo
   await load(orderOf(kept, '#1'));
   await send('orders/create', orderOf(kept, '#2'));
   await send('orders/updated', orderOf(kept, '#1'));
-  expect(await shop.client.orders(kept)).toHaveLength(2);
+  const personWith = async (phone: string) => (await shop.client.person({ phone }))!;
+  expect(await shop.client.orders((await personWith(kept)).id)).toHaveLength(2);
   await load(orderOf(removed, '#3'));
-  await shop.client.persons.remove((await shop.client.person(removed))!);
+  await shop.client.persons.remove(await personWith(removed));
   const { body } = await shop.deliver(
     'shopify',
     signed('shopify', 'orders/updated', orderOf(removed, '#3'), SECRET),

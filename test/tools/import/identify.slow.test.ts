@@ -301,7 +301,7 @@ it('a dry run without a node keeps apart whom the import keeps apart', async () 
     `,Bo,Lee,${junk},,0`,
   );
   const connectError = new RingfoldError('UNAVAILABLE', 'nobody listens');
-  const { stdout } = await run(['import', '-', '--dry-run'], { stdin: list.join('\n'), connectError });
+  const { stdout } = await run(['import', '-', '--dry-run'], { stdin: `${list.join('\n')}\n`, connectError });
   expect(stdout).toContain('events of 4 customers');
   await importAll([list]);
   expect(await files.customerIds()).toHaveLength(4);

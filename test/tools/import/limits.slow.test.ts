@@ -51,7 +51,7 @@ it.for([
   const [, , customer] = shopifyCustomer(1, 'ada@example.com', 'subscribed', { extra });
   for (const options of [[], ['--traits', '*']])
     expect((await shop.import(JSON.stringify([customer]), ...options)).output).toContain('(further fields)');
-  const stored = JSON.stringify(await shop.client.person('ada@example.com'));
+  const stored = JSON.stringify(await shop.client.person({ email: 'ada@example.com' }));
   expect(stored).toContain('ada@example.com');
   expect(stored).not.toContain('further');
 });

@@ -305,13 +305,31 @@ describe('--as-of', () => {
   });
 
   it('stores only the withdrawals of a bad row', async () => {
-    const file = list('nia@@lists.test', { yes: 'yes', 'Accepts SMS Marketing': 'no' });
-    expect(await files.import(file, asOf(1), '--customer-id=Email')).toMatchObject({
+    const email = 'noa@@lists.test';
+    const consent = (type: string, purpose: string) => ({
+      type,
+      key: purpose,
+      data: { purpose: { value: purpose } },
+    });
+    const events = [
+      { type: 'registered', key: 'registered', data: { email: 'Email' } },
+      consent('consent-given', 'email-marketing'),
+      consent('consent-withdrawn', 'sms-marketing'),
+    ];
+    const mapping = join(await temporaryDirectory(), 'list.json');
+    await writeFile(mapping, JSON.stringify({ customerId: 'Email', events }));
+    expect(await files.import(['Email,Name', `${email},Noa`], asOf(1), '--mapping', mapping)).toMatchObject({
       exitCode: 2,
       failed: 1,
       events: 1,
     });
-    expect(Object.keys((await files.state('nia@@lists.test')).consents)).toEqual(['sms-marketing']);
+    expect(Object.keys((await files.state(email)).consents)).toEqual(['sms-marketing']);
+  });
+
+  it('stores a row without its malformed address, and warns', async () => {
+    const { remarks } = await importing(list('nia@@lists.test'), asOf(1), '--customer-id=Email');
+    expect(remarks).toMatchObject({ 'identifier-junk': 1 });
+    expect((await files.state('nia@@lists.test')).profile).toEqual({ name: 'Nia' });
   });
 
   it('has a dry run without a node', async () => {

@@ -199,7 +199,7 @@ describe('a charge', () => {
       table([stripePayment(other, `ch_${no}`, 55, { 'Amount Refunded': 5 })]),
     ];
     expect(await importAll(files)).toMatchObject({ paid: 55, refunded: 5 });
-    expect(await shop.byAddress.get(other)).toMatchObject({ status: 'not_found' });
+    expect(await shop.events(other)).toMatchObject([{ type: 'email-changed', data: { email: other } }]);
   });
 
   it('reaches the buyer after an import that ended when it had only taken it from the payer', async () => {
