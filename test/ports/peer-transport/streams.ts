@@ -143,7 +143,9 @@ export function streamConformance(networkOf: () => PeerNetwork): void {
     test('end at their deadline, whether an item is awaited or not', async () => {
       const { seen, onStream } = endless(100_000);
       const [one] = await nodes.pair({ onStream });
-      const deadlineMs = performance.now() + 300;
+      // Connect first, so that a slow handshake does not use up the deadline.
+      await one.transport.call(N2, numbered(0), UNHURRIED);
+      const deadlineMs = performance.now() + 1000;
       const iterator = one.transport.stream(N2, numbered(0), { deadlineMs })[Symbol.asyncIterator]();
       await iterator.next();
       await waitUntil(() => seen.isReturned, 'the end at the other side');
