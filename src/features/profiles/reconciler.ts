@@ -183,14 +183,17 @@ export class Reconciler {
     await this.orMark({ customerId }, context, (begin) => this.reconcile({ customerId }, begin()));
   }
 
-  /** Whether one of these consents must end for a person, or for one of its customers. It writes nothing. */
-  async hasDueWithdrawal(
+  /**
+   * Returns a person's profiles with their opt-outs, or undefined if one of these consents must end for the person or for
+   * one of its customers. It writes nothing.
+   */
+  async unlessWithdrawalIsDue(
     person: readonly ReadProfile[],
     purposes: readonly string[],
     context: CallContext,
-  ): Promise<boolean> {
-    const changes = dueConsents(await this.#optOuts.bind(person, context), { purposes });
-    return changes.some((change) => hasEvent(change, WITHDRAWN));
+  ): Promise<BoundProfile[] | undefined> {
+    const bound = await this.#optOuts.bind(person, context);
+    return dueConsents(bound, { purposes }).some((change) => hasEvent(change, WITHDRAWN)) ? undefined : bound;
   }
 
   /** Reads the profiles that `reconcile` weighs, at the moment of a reading. */

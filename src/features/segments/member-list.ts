@@ -22,6 +22,7 @@ import { unconfirmedDeviceIds } from '../identity/link-evidence.js';
 import { linksOf } from '../identity/person-graph.js';
 import { statedTimes } from '../identity/stated-times.js';
 import { fetchPerson, type WantedOfPerson } from '../person-reads/fetch-person.js';
+import type { BoundProfile } from '../profiles/inherited-opt-outs.js';
 import type { ReadProfile } from '../profiles/profile-streams.js';
 import type { Reconciler } from '../profiles/reconciler.js';
 import {
@@ -153,8 +154,11 @@ export class MemberList {
   /** @param profiles the person's, if the condition names a consent */
   async #describe(facts: PersonFacts, profiles: readonly ReadProfile[]): Promise<Described> {
     const { reconciler } = this.#sources;
-    if (profiles.length > 0 && (await reconciler.hasDueWithdrawal(profiles, this.#purposes, this.#context)))
-      return DUE;
+    const bound =
+      profiles.length === 0
+        ? []
+        : await reconciler.unlessWithdrawalIsDue(profiles, this.#purposes, this.#context);
+    if (bound === undefined) return DUE;
     const customerIds = facts.customers.map((customer) => customer.customerId);
     const aggregate = this.#contacts;
     // The address of a linked person also depends on the consents.
@@ -164,7 +168,7 @@ export class MemberList {
       aggregate && (await withFacts(() => facts.states(aggregate, eventTypes)).catch(unlessDataFailure));
     const builtIn =
       aggregate && hasBuiltInFields(aggregate) ? (states?.[0] as CustomerState | undefined) : undefined;
-    const contact = builtIn ? await this.#contactOf(builtIn, facts, profiles) : contactIn(states?.[0]);
+    const contact = builtIn ? await this.#contactOf(builtIn, facts, bound) : contactIn(states?.[0]);
     return {
       personId: customerIds[0]!,
       customerIds,
@@ -178,7 +182,7 @@ export class MemberList {
   async #contactOf(
     state: CustomerState,
     facts: PersonFacts,
-    profiles: readonly ReadProfile[],
+    profiles: readonly BoundProfile[],
   ): Promise<Contact> {
     // An imported payer may have its address only as its id.
     const ids = facts.customers.map(({ customerId }) => customerId);

@@ -12,13 +12,14 @@
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { SegmentMember } from '../../../src/api/segment-calls.js';
+import type { AnswerKind } from '../../../src/core/shop/profile/consent-answers.js';
 import { ConsentCheck } from '../../../src/features/profiles/appended-consents.js';
 import { anyCall } from '../../support/open-node.js';
 import { seededPrng } from '../../support/seeds.js';
 import { listsOf, segmentsOf } from '../../support/segments.js';
 import { batches } from '../reports/law/run-trials.js';
 import { type FailingNode, openFailingNode } from './crash-law/failing-node.js';
-import { historyOf, STEP_COUNT, type Step } from './crash-law/history.js';
+import { type Action, historyOf, type Step } from './crash-law/history.js';
 import { Household, NEWS } from './crash-law/household.js';
 
 const name = 'news';
@@ -34,10 +35,10 @@ class Trial {
   /** Whether a write of the latest step has failed. */
   isDisturbed = false;
 
-  constructor(shop: FailingNode, index: number) {
+  constructor(shop: FailingNode, index: number, steps: readonly Step[]) {
     this.#shop = shop;
     this.#index = index;
-    this.#steps = historyOf(seededPrng(67, index));
+    this.#steps = steps;
     this.calm = new Household(shop.node, `calm${index}x`);
     this.failing = new Household(shop.node, `failing${index}x`);
   }
@@ -59,7 +60,7 @@ class Trial {
     await call(writer.context).catch((thrown) => {
       if (!writer.hasFailed) throw thrown;
     });
-    this.isDisturbed = writer.hasFailed || at === STEP_COUNT - 1;
+    this.isDisturbed = writer.hasFailed || at === this.#steps.length - 1;
     return async () => {
       if (writer.hasFailed) await call(anyCall);
       const { profiles, services } = this.#shop.node.features.people;
@@ -114,20 +115,44 @@ class Trial {
   }
 }
 
-it.for(batches(40))('a no stays a no through failures in histories $first to $last', async (batch) => {
+it.for(batches(40))('a no stays a no through failures in histories $first to $last', ({ first, last }) =>
+  play(
+    Array.from({ length: last - first + 1 }, (_, at) => historyOf(seededPrng(67, first + at))),
+    first,
+  ),
+);
+
+it('holds in the rare histories that once broke it', async () => {
+  const answer = (who: number, source: string, kind: AnswerKind, day: number) =>
+    ({ type: 'answer', who, source, kind, day }) as Action;
+  const link = (who: number, other: number) => ({ type: 'link', who, other }) as const;
+  const failingLast = (writeCount: number, actions: Action[]) =>
+    actions.map((action, at) => ({
+      action,
+      writeCount: at === actions.length - 1 ? writeCount : 99,
+      isKilled: false,
+    }));
+  const linked = [answer(0, 'mailer', 'listed-yes', 12), answer(1, 'shop', 'listed-yes', 12), link(0, 1)];
+  const optOut = { type: 'opt-out', address: 2, day: 3 } as const;
+  // The opt-out ends only the yes of a linked customer, so no withdrawal is due, but the address changes.
+  await play([failingLast(1, [...linked, answer(2, 'shop', 'yes', 4), link(0, 2), optOut])]);
+  // The call fails after it has restated the yes that counts, and before the withdrawal.
+  const third = [answer(2, 'shop', 'listed-yes', 10), link(0, 2), optOut];
+  await play([failingLast(2, [...linked, ...third, answer(1, 'shop', 'listed-no', 11)])]);
+});
+
+/** @param histories of the same length */
+async function play(histories: readonly Step[][], firstIndex = 1): Promise<void> {
   const shop = await openFailingNode();
   const store = () => shop.node.store;
   const lists = listsOf(store, () => systemClock);
   await lists.built(name, { consent: NEWS });
-  const trials = Array.from(
-    { length: batch.last - batch.first + 1 },
-    (_, at) => new Trial(shop, batch.first + at),
-  );
+  const trials = histories.map((steps, at) => new Trial(shop, firstIndex + at, steps));
   const each = <Result>(work: (trial: Trial) => Promise<Result>) => Promise.all(trials.map(work));
   const list = async () =>
     (await store().listSegmentMembers({ name, limit: 1000, pageToken: '' }, shop.writer(0).context)).members;
 
-  for (let at = 0; at < STEP_COUNT; at++) {
+  for (const at of histories[0]!.keys()) {
     const finishes = await each((trial) => trial.begin(at));
     await lists.settled(name);
     const interrupted = await list();
@@ -153,4 +178,4 @@ it.for(batches(40))('a no stays a no through failures in histories $first to $la
   });
   const faults = trials.flatMap((trial) => trial.faults);
   expect(faults.length, faults.slice(0, 4).join('\n\n')).toBe(0);
-});
+}

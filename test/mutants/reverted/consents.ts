@@ -20,8 +20,8 @@ export const REVERTED_CONSENT_FIXES: readonly RevertedFix[] = [
     patches: [
       replace(
         'src/features/segments/member-list.ts',
-        'await reconciler.hasDueWithdrawal(profiles, this.#purposes, this.#context)',
-        'false',
+        'if (bound === undefined) return DUE;',
+        'if (bound === undefined) return await this.#describe(facts, []);',
       ),
     ],
   },

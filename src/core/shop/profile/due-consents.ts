@@ -4,8 +4,8 @@
  *
  * Invariants:
  * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
- * - A withdrawal's new time outlasts the link. So it is moved past a yes only if it ends that yes, or if the yes is the
- *   person's last event.
+ * - A withdrawal's new time outlasts the link. So it is moved past a yes only if it ends that yes, or if only
+ *   yeses that count follow it.
  */
 import type { Withdrawal } from '../suppression.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -103,13 +103,13 @@ export function withdrawalsIn(stored: StoredProfile): Withdrawal[] {
 
 /** Returns, for each of a person's profiles, the purposes in which one of its answers is a yes that counts. */
 export function countingPurposes(
-  profiles: readonly StoredProfile[],
+  profiles: readonly ConsentProfile[],
   purposes: readonly string[],
 ): string[][] {
   const counting = profiles.map((): string[] => []);
   for (const purpose of purposes) {
     const records = profiles.map((profile) => consentRecordOf(profile, purpose));
-    const all = answersIn(records);
+    const all = [...answersIn(records), ...profiles.flatMap((profile) => optOutOf(profile, purpose))];
     for (const [at, { answers }] of records.entries())
       if (inForce(answers, all).length > 0) counting[at]!.push(purpose);
   }
@@ -178,7 +178,8 @@ function orderedFacts(records: readonly ConsentRecord[]): (DueFact | undefined)[
   const all = answersIn(records);
   const unasked = all.filter(({ kind }) => kind === 'unasked');
   const ranked = records.map((record, at) => ({ at, ...placeOf(record, all) }));
-  const lastAtMs = lastEventMs(records);
+  // A yes that counts is restated first, so its time would differ in a repeat of an interrupted call.
+  const lastAtMs = lastEventMs(ranked.filter(({ rank }) => rank < 2).map(({ at }) => records[at]!));
   const overridden: ConsentRecord[] = [];
   for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
     const { fact: known, answers } = records[at]!;

@@ -1,7 +1,7 @@
 import type { Prng } from '../../../../src/lib/numbers/prng.js';
 
 export const CUSTOMERS = [0, 1, 2, 3];
-export const STEP_COUNT = 12;
+const STEP_COUNT = 12;
 /** The last customer shares the first one's address. */
 export const ADDRESS_COUNT = 3;
 
