@@ -26,6 +26,8 @@ test('a late retry that enters the log during an erasure is erased as well', asy
   expect(tracesOf(SECRET, leader), 'the retry is in the log').toContain('entry');
   expect(disk.rows({ kind: 'erasure' }), 'the first erasure is still under way').toHaveLength(1);
 
+  // Applied rows are written lazily. The retry's row must be on disk when the first erasure ends.
+  await cluster.pass(2000);
   lastStep.end();
   await cluster.eventually('no disk has the removed order', () =>
     cluster.nodes.every((one) => tracesOf(SECRET, one).length === 0),

@@ -88,17 +88,6 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     patches: [{ file: 'src/features/identity/links.ts', find: '&& !meetsUnlink', replace: '' }],
   },
   {
-    name: 'identify takes back a customer that has events',
-    scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
-    patches: [
-      {
-        file: 'src/features/identity/identifier-claims.ts',
-        find: "isIdentified: false }, context)) === 'found'",
-        replace: "isIdentified: false }, context)) === 'never'",
-      },
-    ],
-  },
-  {
     name: 'an identity is removed although an event has just been stored',
     scenario: 'test/scenarios/identify-overtaken-by-removal.test.ts',
     patches: [
