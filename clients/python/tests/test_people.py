@@ -54,8 +54,11 @@ class People(IsolatedAsyncioTestCase):
         old = await self.client.identify(email=address, occurred_at=datetime(2020, 1, 1, tzinfo=UTC))
         self.assertEqual((old.status, old.customer_id), ("suppressed", None))
         self.assertIsNotNone(old.removed_at)
-        self.assertEqual((await self.client.identify(email=address, passive=True)).status, "suppressed")
-        self.assertEqual((await self.client.identify(email=address)).status, "created")
+        self.assertEqual((await self.client.identify(email=address)).status, "suppressed")
+        now = datetime.now(UTC)
+        passive = await self.client.identify(email=address, occurred_at=now, passive=True)
+        self.assertEqual(passive.status, "suppressed")
+        self.assertEqual((await self.client.identify(email=address, occurred_at=now)).status, "created")
 
     async def test_bad_arguments_are_refused(self) -> None:
         number: Any = 7001

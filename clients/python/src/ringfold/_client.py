@@ -169,8 +169,8 @@ class Client:
         Args:
             identifiers: `email`, `phone`, `anonymous`, or a kind of your own, such as `shopify`.
             guest: `customer_id` is no account, because it was made from an email address or a phone number.
-            occurred_at: When the data that you are about to store occurred. Default: now, but a removed person
-                then stays removed. So pass it for a sign-up, an order or a payment.
+            occurred_at: When the data that you are about to store occurred. Default: now, but a removed
+                person then stays removed. So pass it for a sign-up, an order or a payment.
             passive: The data is neither an order nor a registration, so a removed person stays removed.
             dry_run: Stores and links nothing.
         """
