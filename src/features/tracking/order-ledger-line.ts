@@ -1,7 +1,7 @@
 /** Converts an order message into a line for the ledger. */
 
+import { moneyOfMajor } from '../../core/shop/sales/major-units.js';
 import { type Line, type OpenAmount, STATING_EVENTS } from '../../core/shop/sales/report.js';
-import { moneyOfMajor } from '../../core/shop/sales/sums.js';
 import type { Fields } from './message.js';
 import type { OrderMessage } from './order-message.js';
 import { itemCountOf, majorOf } from './products.js';

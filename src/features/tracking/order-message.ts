@@ -1,7 +1,7 @@
 /** Reads the order events of Segment's e-commerce specification. */
 import { orderVerbOf } from '../../core/order-event-names.js';
 import { customerEvents } from '../../core/shop/customer-events.js';
-import { moneyOfMajor } from '../../core/shop/sales/sums.js';
+import { moneyOfMajor } from '../../core/shop/sales/major-units.js';
 import { decimalsOf } from '../../lib/numbers/money.js';
 import { Rejection } from '../write-keys/rejections.js';
 import { decimalOf } from './decimals.js';

@@ -1,4 +1,5 @@
 /** Computes the amounts that a sale should add to the customer's sums, from what all its sources have stated. */
+
 import { flatMap } from '../../../lib/collections/flat-map.js';
 import { groupBy } from '../../../lib/collections/group-by.js';
 import type { Money } from '../customer-events.js';
@@ -13,24 +14,14 @@ import {
   type LedgerEntry,
   sourceGroupOf,
 } from './ledger-entry.js';
+import { moneyOfMajor } from './major-units.js';
 import type { Sale } from './match-payments.js';
 import { itemsIn, type OrderValue, orderValueOf } from './order-value.js';
 import { shares } from './payment-references.js';
 import { best } from './rank.js';
 import type { EntryKind } from './report.js';
 import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './source-totals.js';
-import {
-  areEqual,
-  isSameMoney,
-  minorIn,
-  minus,
-  moneyOfMajor,
-  NOTHING,
-  plus,
-  type Sums,
-  sumsOf,
-  total,
-} from './sums.js';
+import { areEqual, isSameMoney, minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
 import type { WarningCode } from './warnings.js';
 
 /** The right sum for one order, for its cancellation, or for all payments or all refunds of a sale. */

@@ -12,8 +12,9 @@
  */
 import { UNDATED_AT_MS } from '../../undated-time.js';
 import { type LedgerEntry, timeApartMs } from './ledger-entry.js';
+import { moneyOfMajor } from './major-units.js';
 import { internalIdIn, internalIdReference, isUnique } from './payment-references.js';
-import { isSameMoney, moneyOfMajor } from './sums.js';
+import { isSameMoney } from './sums.js';
 
 /** Times this close count as equal, because CSV exports round times to the minute. */
 export const TIME_TOLERANCE_MS = 60_000;

@@ -1,4 +1,5 @@
 /** What an order and its cancellation are worth, given all entries about them. */
+
 import { flatMap } from '../../../lib/collections/flat-map.js';
 import { groupBy } from '../../../lib/collections/group-by.js';
 import { sorted } from '../../../lib/collections/sorted.js';
@@ -14,6 +15,7 @@ import {
   rankByDate,
   statedBy,
 } from './ledger-entry.js';
+import { moneyOfMajor } from './major-units.js';
 import type { Order } from './match-orders.js';
 import { shareAmount } from './order-identity.js';
 import { best, compareRanks } from './rank.js';
@@ -21,17 +23,7 @@ import type { SaleEvent } from './report.js';
 import { parseSaleData } from './sale-data.js';
 import { adHocSums, latestOfEach } from './source-totals.js';
 import { storedReportOf } from './stored-report.js';
-import {
-  effectOf,
-  isSameMoney,
-  minorIn,
-  moneyOfMajor,
-  NOTHING,
-  plus,
-  type Sums,
-  sumsOf,
-  total,
-} from './sums.js';
+import { effectOf, isSameMoney, minorIn, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
 
 export interface OrderValue {
   readonly order: Order;

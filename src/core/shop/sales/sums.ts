@@ -1,5 +1,4 @@
 /** Arithmetic on counts and on amounts in several currencies. */
-import { decimalsOf } from '../../../lib/numbers/money.js';
 import type { Money } from '../customer-events.js';
 import type { NewSaleEvent } from './report.js';
 import { parseSaleData } from './sale-data.js';
@@ -71,15 +70,4 @@ export function effectOf({ type, data }: NewSaleEvent): Sums {
   const count = type.endsWith('-corrected') ? (isReopened ? -1 : 0) : 1;
   const sums = sumsOf(money, count, itemCount);
   return type === 'order-voided' ? minus(NOTHING, sums) : sums;
-}
-
-/**
- * Converts major units to minor ones. It shifts the decimal point as text, because 1.005 × 100 < 100.5 in floating
- * point.
- */
-export function moneyOfMajor(major: number, currency: string): Money {
-  return {
-    amountMinor: Math.round(Number(`${major.toFixed(8)}e${decimalsOf(currency) ?? 0}`)) || 0,
-    currency,
-  };
 }
