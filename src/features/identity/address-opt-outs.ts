@@ -34,17 +34,16 @@ export class AddressOptOuts {
 
   /** Returns the latest opt-out of each purpose, unless the address has passed on since. Call `mayExist` first. */
   async inForce(addresses: readonly Identifier[], context: CallContext): Promise<Withdrawal[]> {
-    const all = await Promise.all(
-      addresses.map(async (address) => {
-        const rules = await this.#rulesAt(this.#services.hiddenIds.of(address), context);
-        const optOuts = rules.flatMap((rule) => Object.entries(rule.optOuts ?? {}));
-        return ofPresentOwner(
-          optOuts.map(([purpose, atMs]) => ({ purpose, atMs })),
-          handoversIn(rules),
-        );
-      }),
-    );
-    return latestWithdrawals(all.flat());
+    const all: Withdrawal[] = [];
+    for (const address of addresses) {
+      const rules = await this.#rulesAt(this.#services.hiddenIds.of(address), context);
+      for (const { optOuts } of rules) {
+        if (optOuts === undefined) continue;
+        const own = Object.entries(optOuts).map(([purpose, atMs]) => ({ purpose, atMs }));
+        all.push(...ofPresentOwner(own, handoversIn(rules)));
+      }
+    }
+    return all.length === 0 ? all : latestWithdrawals(all);
   }
 
   /**
@@ -75,11 +74,12 @@ export class AddressOptOuts {
     return handoversIn(rules);
   }
 
-  #rulesAt(ids: readonly string[], context: CallContext): Promise<Restriction[]> {
-    const { streams } = this.#services;
-    return Promise.all(
-      ids.map(async (id) => (await streams.get(id, restriction, context))?.state ?? restriction.initial),
-    );
+  /** A mailing list asks for each member, and there is mostly one id, so this spares the promises of parallel reads. */
+  async #rulesAt(ids: readonly string[], context: CallContext): Promise<Restriction[]> {
+    const rules: Restriction[] = [];
+    for (const id of ids)
+      rules.push((await this.#services.streams.get(id, restriction, context))?.state ?? restriction.initial);
+    return rules;
   }
 }
 

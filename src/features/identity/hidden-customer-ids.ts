@@ -1,4 +1,4 @@
-import { createHmac } from 'node:crypto';
+import { createHmac, createSecretKey, type KeyObject } from 'node:crypto';
 import type { CallContext } from '../../core/customer-store.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
@@ -33,7 +33,7 @@ export class HiddenIds {
   private readonly clock: Clock;
   private readonly random: Random;
   private readonly readCopies: ReadCopies | undefined;
-  private keys: readonly string[] = [];
+  private keys: readonly KeyObject[] = [];
   private refreshAtMs = 0;
   private refreshing: Promise<void> | undefined;
   readonly #featureLevel: () => number;
@@ -150,7 +150,7 @@ export class HiddenIds {
         return copy;
       });
     if (found === undefined) return;
-    this.keys = found.state.keys;
+    this.keys = found.state.keys.map((key) => createSecretKey(key, 'utf8'));
     this.refreshAtMs = this.clock.monotonicMs() + REFRESH_MS;
   }
 }

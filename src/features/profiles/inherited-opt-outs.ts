@@ -20,6 +20,7 @@ import {
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import type { ConsentProfile } from '../../core/shop/profile/due-consents.js';
 import { latestWithdrawals, type Withdrawal } from '../../core/shop/suppression.js';
+import { flatMap } from '../../lib/collections/flat-map.js';
 import { CUSTOMER_ID, EMAIL, isAddressId, PHONE } from '../identity/identifiers.js';
 import type { IdentityServices } from '../identity/services.js';
 import type { ProfileStreams, ReadProfile } from './profile-streams.js';
@@ -37,13 +38,13 @@ export class InheritedOptOuts {
     this.#kept = kept;
   }
 
-  async mayExist(context: CallContext): Promise<boolean> {
-    return this.#streams.keepsTimes && (await this.#kept.optOuts.mayExist(context));
+  mayExist(context: CallContext): boolean | Promise<boolean> {
+    return this.#streams.keepsTimes && this.#kept.optOuts.mayExist(context);
   }
 
   /** Adds to each profile the opt-outs of its addresses, and what a removal has kept under its id. */
   async bind(profiles: readonly ReadProfile[], context: CallContext): Promise<BoundProfile[]> {
-    const purposes = profiles.flatMap(givenPurposes);
+    const purposes = flatMap(profiles, givenPurposes);
     if (purposes.length === 0 || !(await this.mayExist(context)))
       return profiles.map((profile) => ({ ...profile, optOuts: [] }));
     const { optOuts, claims } = this.#kept;
@@ -59,7 +60,7 @@ export class InheritedOptOuts {
       const ofId = await claims.withdrawalsOf({ kind: CUSTOMER_ID, value: profile.customerId }, context);
       return { ...profile, optOuts: latestWithdrawals([...ofAddresses, ...ofId]) };
     };
-    return await Promise.all(profiles.map(bound));
+    return profiles.length === 1 ? [await bound(profiles[0]!)] : await Promise.all(profiles.map(bound));
   }
 
   /**

@@ -124,10 +124,6 @@ export class FactsAtHand implements PersonFacts {
     return states.length === 0 ? [aggregate.initial] : states;
   }
 
-  ownStates(aggregate: Aggregate): readonly unknown[] {
-    return this.customers.map(({ customerId }) => this.#person.ownState(customerId, aggregate));
-  }
-
   activity(aggregate: Aggregate, type: string) {
     return new ActivitySummary(type).add(this.#eventsOf(aggregate, type)).entry;
   }

@@ -22,6 +22,7 @@ import { unconfirmedDeviceIds } from '../identity/link-evidence.js';
 import { linksOf } from '../identity/person-graph.js';
 import { statedTimes } from '../identity/stated-times.js';
 import { fetchPerson, type WantedOfPerson } from '../person-reads/fetch-person.js';
+import type { PersonAtHand } from '../person-reads/person-at-hand.js';
 import type { BoundProfile } from '../profiles/inherited-opt-outs.js';
 import type { ReadProfile } from '../profiles/profile-streams.js';
 import type { Reconciler } from '../profiles/reconciler.js';
@@ -136,7 +137,11 @@ export class MemberList {
     if (this.#purposes.length === 0) return { member: await this.#listed(customerId, facts, []) };
     // A withdrawal of consent behind a presumed link counts at once.
     if (!(await fetched.isAsStored(this.#context))) return undefined;
-    const profiles = profilesOf(facts, services.model.aggregate(CUSTOMER), fetched.reserved(statedTimes));
+    const profiles = profilesOf(
+      fetched.person,
+      services.model.aggregate(CUSTOMER),
+      fetched.reserved(statedTimes),
+    );
     return { member: await this.#listed(customerId, facts, profiles) };
   }
 
@@ -203,14 +208,21 @@ export class MemberList {
 
 /** Returns the profiles that `reconcile` weighs. */
 function profilesOf(
-  facts: PersonFacts,
+  person: PersonAtHand,
   aggregate: Aggregate,
   times: readonly (Revised<StatedTimes> | undefined)[],
 ): ReadProfile[] {
-  const states = facts.ownStates(aggregate) as (CustomerState | undefined)[];
-  const unconfirmedIds = unconfirmedDeviceIds(facts.customers);
-  return facts.customers
-    .map(({ customerId }, at) => ({ customerId, state: states[at], times: times[at]?.state ?? {} }))
+  const { customers } = person;
+  const partOf = (field: string) =>
+    person.states(aggregate, eventTypesBehind(aggregate, [field]))[0] as CustomerState | undefined;
+  // The list folds these two parts of the person anyway, and a whole state would take a fold of every order.
+  const stateOf = (customerId: string) =>
+    (customers.length === 1
+      ? { profile: partOf('profile')?.profile, consents: partOf('consents')?.consents }
+      : person.ownState(customerId, aggregate)) as CustomerState | undefined;
+  const unconfirmedIds = unconfirmedDeviceIds(customers);
+  return customers
+    .map(({ customerId }, at) => ({ customerId, state: stateOf(customerId), times: times[at]?.state ?? {} }))
     .filter(({ customerId }) => !unconfirmedIds.includes(customerId));
 }
 

@@ -1,7 +1,6 @@
 /** What the two loaders give of a person: the facts of conditions, and those of the job and of exports. */
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import type { Aggregate } from '../../core/model/aggregate.js';
 import type { MembershipState } from '../../core/model/segment-events.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
 import { groupBy } from '../../lib/collections/group-by.js';
@@ -38,8 +37,6 @@ export interface PersonFacts extends Facts, Withdrawals {
   search<Found>(search: Search<Found>): readonly Found[];
   /** For each customer: its `$segments` stream. */
   memberships(): readonly (Revised<MembershipState> | undefined)[];
-  /** For each customer: its own state, or undefined if it has no events of the aggregate. */
-  ownStates(aggregate: Aggregate): readonly unknown[];
 }
 
 export interface EarlierMoment {

@@ -243,14 +243,6 @@ export class ReadingFacts implements PersonFacts {
       : undefined;
   }
 
-  ownStates({ type }: Aggregate): readonly unknown[] {
-    const stateOf = async ({ customerId }: CustomerIdentity) => {
-      const found = await this.#reading.state(customerId, type, this.#asOf);
-      return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
-    };
-    return this.#fetched.get(`own states ${type}`, () => Promise.all(this.customers.map(stateOf)));
-  }
-
   memberships() {
     const { streams } = this.#sources.services;
     return this.#fetched.get('memberships', () =>

@@ -33,9 +33,8 @@ export function ofPresentOwner(optOuts: readonly Withdrawal[], handoversMs: read
 }
 
 export function givenPurposes({ state }: Pick<StoredProfile, 'state'>): string[] {
-  return Object.entries(state?.consents ?? {}).flatMap(([purpose, consent]) =>
-    consent?.withdrawnAtMs === undefined ? purpose : [],
-  );
+  const consents = state?.consents ?? {};
+  return Object.keys(consents).filter((purpose) => consents[purpose]?.withdrawnAtMs === undefined);
 }
 
 /** Returns the profile's address in its normal form, or an empty string. */

@@ -32,6 +32,7 @@ export function eventTypeOf({ kind, name, value }: Fact): string {
 
 /** Returns the events that store these values. Traits with the same time share an event. */
 export function eventsOf(facts: readonly NewFact[]): ProfileEvent[] {
+  if (facts.length === 0) return [];
   const eventOf = (fact: NewFact, data: object) => ({
     type: eventTypeOf(fact),
     data,

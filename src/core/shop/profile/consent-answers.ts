@@ -85,11 +85,12 @@ export function inForce(candidates: readonly Answer[], all = candidates): Answer
 export function consentRecordOf(stored: StoredProfile, purpose: string): ConsentRecord {
   const fact = storedFact(stored, { kind: 'consents', name: purpose });
   const markKey = markKeyOf(purpose);
-  const answers = Object.entries(stored.times).flatMap(([key, [, atMs]]) => {
-    if (key === markKey || !key.startsWith(markKey)) return [];
-    const [source = '', account = '', kind] = key.slice(markKey.length).split(':');
-    return { source, account, kind: kind as AnswerKind, atMs };
-  });
+  const answers = Object.keys(stored.times)
+    .filter((key) => key !== markKey && key.startsWith(markKey))
+    .map((key) => {
+      const [source = '', account = '', kind] = key.slice(markKey.length).split(':');
+      return { source, account, kind: kind as AnswerKind, atMs: stored.times[key]![1] };
+    });
   const [mark, markedAtMs] = stored.times[markKey] ?? [];
   const isMarked = markedAtMs === fact.eventAtMs && mark === markOf({ fact, answers });
   // A full `$profile` forgets its oldest answers, so check that one is left to explain the event.

@@ -57,6 +57,10 @@ export function dueConsents<Profile extends ConsentProfile>(
   for (const purpose of purposes ?? purposesOf([...profiles, ...leaving])) {
     const stored = profiles.map((profile) => consentRecordOf(profile, purpose));
     const bequest = leaving.length > 0 ? bequestOf(leaving, stored, purpose) : [];
+    // Most persons have only ever agreed, and a mailing list asks about each of its members.
+    const hasOnlyAgreed = ({ fact, answers }: ConsentRecord, at: number) =>
+      fact.value !== false && answers.every(isYes) && profiles[at]!.optOuts.length === 0;
+    if (!mayGive && bequest.length === 0 && stored.every(hasOnlyAgreed)) continue;
     const optOuts = profiles.map((profile, at) =>
       optOutOf(profile, purpose).filter((optOut) => endsYes(optOut, stored[at]!, stored)),
     );
@@ -79,7 +83,7 @@ export function dueConsents<Profile extends ConsentProfile>(
         change.optedOut.push(purpose);
     }
   }
-  return changes.map(({ facts, ...change }) => ({ ...change, events: eventsOf(facts) }));
+  return changes.map(({ facts, times, optedOut }) => ({ times, optedOut, events: eventsOf(facts) }));
 }
 
 /** Returns the entries for `$profile` that keep a withdrawal which the fold has ignored for its date. */
