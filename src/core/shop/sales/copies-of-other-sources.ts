@@ -6,6 +6,7 @@
  * A record is always stored with its own customer first. Its voided entry stays there. That entry leads the source's
  * later records to the keeper, and puts the two customers on the review list.
  */
+import { fieldsOf } from '../../../lib/json/unchecked-fields.js';
 import { UNDATED_AT_MS } from '../../undated-time.js';
 import { isOneRestored } from './derived-ids.js';
 import { isActive, isManual, type LedgerEntry, timeApartMs } from './ledger-entry.js';
@@ -137,7 +138,7 @@ function movesOf({ holding, records }: HeldOrder, kept: HeldOrder): Move[] {
 
 /** The keeper may be another person, whose stream must not get a message's context or a report's free text. */
 export function lineForKeeper<Stated extends Pick<Line, 'data' | 'metadata'>>(line: Stated): Stated {
-  const { reason, ...rest } = Object(line.data);
+  const { reason, ...rest } = fieldsOf<{ reason: string }>(line.data);
   const data = reason === undefined ? line.data : rest;
   return { ...line, data, metadata: impersonalMetadata(line.metadata) };
 }
