@@ -92,7 +92,7 @@ export class MemberList {
         // Leave out a person who cannot be evaluated. The segment's `problem` reports such persons.
         const verdict = await person.verdict(this.#predicate).catch(unlessDataFailure);
         if (!verdict?.holds) return undefined;
-        return await this.#listed(customerId, person.facts, await this.#profilesIn(customerId, reading));
+        return await this.#listed(customerId, person.facts, await this.#profilesIn(person.facts, reading));
       });
     });
   }
@@ -104,7 +104,7 @@ export class MemberList {
         const person = await EvaluatedPerson.read(this.#sources, customerId, reading);
         const verdict = await withoutDetails(this.#request, () => person.verdict(this.#predicate));
         if (!verdict?.holds) return undefined;
-        return await this.#describe(person.facts, await this.#profilesIn(customerId, reading));
+        return await this.#describe(person.facts, await this.#profilesIn(person.facts, reading));
       }),
     );
   }
@@ -120,8 +120,12 @@ export class MemberList {
     return again === DUE ? undefined : again;
   }
 
-  async #profilesIn(customerId: string, reading: Reading): Promise<readonly ReadProfile[]> {
-    return this.#purposes.length === 0 ? [] : await this.#sources.reconciler.profilesIn(customerId, reading);
+  async #profilesIn({ customers }: PersonFacts, reading: Reading): Promise<readonly ReadProfile[]> {
+    if (this.#purposes.length === 0) return [];
+    // An unconfirmed device leads to no profile but its own.
+    const unconfirmedIds = unconfirmedDeviceIds(customers);
+    const start = customers.find(({ customerId }) => !unconfirmedIds.includes(customerId)) ?? customers[0]!;
+    return await this.#sources.reconciler.profilesIn(start.customerId, reading);
   }
 
   /** Undefined if the person needs a reading. @throws MissingFact */
