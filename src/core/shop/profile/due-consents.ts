@@ -4,8 +4,8 @@
  *
  * Invariants:
  * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
- * - A withdrawal's new time outlasts the link. So it is moved past a yes only if it ends that yes, or if only
- *   yeses that count follow it.
+ * - A withdrawal's new time outlasts the link. So it is moved past a yes only if it ends that yes, or if the yes is the
+ *   person's last event, apart from restatements of a yes that counts.
  */
 import type { Withdrawal } from '../suppression.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -182,8 +182,12 @@ function orderedFacts(records: readonly ConsentRecord[]): (DueFact | undefined)[
   const all = answersIn(records);
   const unasked = all.filter(({ kind }) => kind === 'unasked');
   const ranked = records.map((record, at) => ({ at, ...placeOf(record, all) }));
-  // A yes that counts is restated first, so its time would differ in a repeat of an interrupted call.
-  const lastAtMs = lastEventMs(ranked.filter(({ rank }) => rank < 2).map(({ at }) => records[at]!));
+  // A yes that counts is restated first. A repeat of an interrupted call must see the time that it had before.
+  const lastAtMs = Math.max(
+    ...ranked.map(({ at, fact, rank }) =>
+      Math.min(lastEventMs([records[at]!]), rank === 2 ? fact.statedAtMs : Number.POSITIVE_INFINITY),
+    ),
+  );
   const overridden: ConsentRecord[] = [];
   for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
     const { fact: known, answers } = records[at]!;
