@@ -78,7 +78,7 @@ async function openShop(isLinked: boolean) {
 
 type Work = 'count' | 'build' | 'export' | 'append';
 
-/** For each person, or each member of an export. An append's include the append itself. */
+/** For each person, or each member of an export. An append's include the append, and its search for a copy. */
 const BOUNDS: {
   who: string;
   isLinked: boolean;
@@ -88,14 +88,14 @@ const BOUNDS: {
   {
     who: 'a lone customer',
     isLinked: false,
-    promises: { count: 6, build: 12, export: 50, append: 75 },
+    promises: { count: 6, build: 12, export: 65, append: 75 },
     reads: { count: 0.1, build: 0, export: 2, append: 2.1 },
   },
   {
     who: 'two linked customers',
     isLinked: true,
-    promises: { count: 60, build: 190, export: 80, append: 100 },
-    reads: { count: 5, build: 7, export: 4, append: 6.1 },
+    promises: { count: 60, build: 190, export: 80, append: 140 },
+    reads: { count: 5, build: 7, export: 4, append: 7.1 },
   },
 ];
 
