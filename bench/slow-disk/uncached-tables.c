@@ -16,6 +16,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #define REAL(name) ((__typeof__(&name))dlsym(RTLD_NEXT, #name))
@@ -128,6 +129,15 @@ __attribute__((constructor)) static void begin(void) {
   close(descriptor);
   pthread_t thread;
   pthread_create(&thread, NULL, turn_cold, NULL);
+}
+
+/* A miss is a major fault, as on a real disk. The kernel counts none if it has kept the page after all. */
+int getrusage(__rusage_who_t who, struct rusage *usage) {
+  static __typeof__(&getrusage) real;
+  if (real == NULL) real = REAL(getrusage);
+  int result = real(who, usage);
+  if (result == 0 && who == RUSAGE_SELF) usage->ru_majflt += shared->main_thread_reads + shared->other_reads;
+  return result;
 }
 
 static size_t varint_at(const char *bytes) {

@@ -27,6 +27,7 @@ import { systemClock } from '../system-clock.js';
 import { loggedCheck } from './check-progress.js';
 import { directoryError, missingStore } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
+import { diskReadCounter } from './disk-read-counter.js';
 import { HeldFiles } from './held-files.js';
 import { ensureIdentity, raiseFormat, readFormat, readOrUndefined } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
@@ -161,6 +162,7 @@ async function openStorage(
     slowReads: {
       clock: systemClock,
       preload: (keys) => backend.preload(keys),
+      diskReadCount: diskReadCounter(store),
       threadsMax: Math.max(1, THREAD_POOL_SIZE - 1),
     },
   });

@@ -5,6 +5,9 @@
  * So the reads are timed. While too many of them are slow, callers preload their rows in the thread pool. A preload
  * returns nothing: it only brings the row into LevelDB's cache and the page cache, where the caller's own read finds it.
  * Therefore it cannot make an answer stale, and it does no harm if it fails or is left out.
+ *
+ * A read is also slow if its thread waits for a core. Preloads make that worse, because they read every row twice. So a
+ * slow read counts only if the process has read a disk, wherever the operating system reports that.
  */
 
 import { latin1Text } from '../../lib/binary/bytes.js';
@@ -32,6 +35,8 @@ export interface SlowReadsOptions {
   clock: Pick<Clock, 'monotonicMs'>;
   /** Reads the rows on another thread, and drops them. */
   preload: (keys: Uint8Array[]) => Promise<void>;
+  /** Grows when the process reads a disk. Without it, every slow read is taken for a read of the disk. */
+  diskReadCount?: (() => number) | undefined;
   /** The most preloads at a time. Leave a thread of the pool to the write-ahead log. */
   threadsMax: number;
 }
@@ -50,10 +55,13 @@ export class SlowReads implements RemoteRows {
   /** Recent slow reads, less what fast ones have made up for. */
   #slowCount = 0;
   #slowUntilMs: number | undefined;
+  /** The count at the last slow read. */
+  #diskReadCount: number | undefined;
 
   constructor(options: SlowReadsOptions, isLoaded: (key: Uint8Array) => boolean) {
     this.#options = options;
     this.isLoaded = isLoaded;
+    this.#diskReadCount = options.diskReadCount?.();
   }
 
   get areSlow(): boolean {
@@ -69,7 +77,7 @@ export class SlowReads implements RemoteRows {
     const beganAtMs = clock.monotonicMs();
     const value = store.getSync(key);
     const endedAtMs = clock.monotonicMs();
-    if (endedAtMs - beganAtMs >= SLOW_READ_MS) {
+    if (endedAtMs - beganAtMs >= SLOW_READ_MS && this.#mayHaveReadDisk()) {
       this.#slowCount = Math.min(SLOW_READS_MIN, this.#slowCount + 1);
       if (this.#slowCount === SLOW_READS_MIN) this.#slowUntilMs = endedAtMs + PRELOAD_PERIOD_MS;
     } else if (this.#slowCount > 0 && !this.areSlow) {
@@ -88,6 +96,13 @@ export class SlowReads implements RemoteRows {
     if (!this.#waiting.push(row)) return false;
     if (this.#threadCount < this.#options.threadsMax) void this.#loadWaiting();
     return true;
+  }
+
+  /** It compares with the last slow read, because a system call before every read would cost too much. */
+  #mayHaveReadDisk(): boolean {
+    const before = this.#diskReadCount;
+    this.#diskReadCount = this.#options.diskReadCount?.();
+    return before === undefined || this.#diskReadCount !== before;
   }
 
   async #loadWaiting(): Promise<void> {

@@ -1,10 +1,16 @@
+import { statfsSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import {
+  type DiskAccounting,
+  diskReadCounter,
+} from '../../../src/adapters/data-directory/disk-read-counter.js';
 import { LevelDbStore } from '../../../src/adapters/leveldb/leveldb-store.js';
 import {
   FAST_READS_PER_SLOW_READ,
   PRELOAD_PERIOD_MS,
   SLOW_READS_MIN,
   SlowReads,
+  type SlowReadsOptions,
   WAITING_ROWS_MAX,
 } from '../../../src/adapters/logged-storage/slow-reads.js';
 import { filesHolding } from '../../support/leveldb-files.js';
@@ -13,10 +19,13 @@ import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const THREADS_MAX = 3;
 
-function slowReads(preload: (keys: Uint8Array[]) => Promise<void> = async () => undefined) {
+function slowReads(options: Partial<SlowReadsOptions> = {}) {
   const time = { nowMs: 0 };
   const clock = { monotonicMs: () => time.nowMs };
-  const reads = new SlowReads({ clock, preload, threadsMax: THREADS_MAX }, () => false);
+  const reads = new SlowReads(
+    { clock, preload: async () => undefined, threadsMax: THREADS_MAX, ...options },
+    () => false,
+  );
   const read = (count: number, durationMs: number) => {
     const getSync = () => {
       time.nowMs += durationMs;
@@ -51,17 +60,62 @@ describe('reads count as slow', () => {
     read(1, 1);
     expect(reads.areSlow).toBe(true);
   });
+
+  it('only while the process reads the disk, if that is counted', () => {
+    let diskReadCount = 100;
+    const { reads, read } = slowReads({ diskReadCount: () => diskReadCount });
+    read(1000, 1);
+    expect(reads.areSlow).toBe(false);
+    // One burst of reads, such as a compaction's, does not make all later pauses count.
+    diskReadCount += 1000;
+    read(1000, 1);
+    expect(reads.areSlow).toBe(false);
+
+    for (let misses = 0; misses < SLOW_READS_MIN; misses++) {
+      diskReadCount++;
+      read(1, 1);
+    }
+    expect(reads.areSlow).toBe(true);
+    read(PRELOAD_PERIOD_MS, 1);
+    expect(reads.areSlow).toBe(false);
+  });
+});
+
+describe('reads of the disk', () => {
+  const [EXT4, NFS, FUSE] = [0xef53, 0x6969, 0x65735546];
+  const usage = { majorPageFault: 0, fsRead: 0, fsWrite: 8 };
+  const linux: DiskAccounting = { platform: 'linux', fileSystemType: () => EXT4, usage: () => usage };
+
+  it.each(['majorPageFault', 'fsRead'] as const)('are counted by %s on a local disk of Linux', (counter) => {
+    const count = diskReadCounter('store', linux)!;
+    const before = count();
+    usage[counter]++;
+    expect(count()).toBeGreaterThan(before);
+  });
+
+  it.each<[string, Partial<DiskAccounting>]>([
+    ['on macOS', { platform: 'darwin' }],
+    ['on Windows', { platform: 'win32' }],
+    ['on NFS', { fileSystemType: () => NFS }],
+    ['on FUSE', { fileSystemType: () => FUSE }],
+    ['if the file system does not describe itself', { fileSystemType: () => statfsSync('').type }],
+    ['if the kernel has counted no write', { usage: () => ({ ...usage, fsWrite: 0 }) }],
+  ])('are not counted %s', (_, difference) => {
+    expect(diskReadCounter('store', { ...linux, ...difference })).toBeUndefined();
+  });
 });
 
 describe('preloads', () => {
   it('take a bounded number of threads, and leave rows past their bound to the main thread', async () => {
     const loaded = new Set<string>();
     let [runningCount, runningCountMax] = [0, 0];
-    const { reads } = slowReads(async (keys) => {
-      runningCountMax = Math.max(runningCountMax, ++runningCount);
-      await Promise.resolve();
-      for (const key of keys) loaded.add(String(key));
-      runningCount--;
+    const { reads } = slowReads({
+      preload: async (keys) => {
+        runningCountMax = Math.max(runningCountMax, ++runningCount);
+        await Promise.resolve();
+        for (const key of keys) loaded.add(String(key));
+        runningCount--;
+      },
     });
     const hold = reads.hold();
     const keys = Array.from({ length: THREADS_MAX + WAITING_ROWS_MAX }, (_, at) => bytes(`key-${at}`));
@@ -73,7 +127,7 @@ describe('preloads', () => {
   });
 
   it("that fail leave the error to the caller's own read", async () => {
-    const hold = slowReads(() => Promise.reject(new Error('EIO'))).reads.hold();
+    const hold = slowReads({ preload: () => Promise.reject(new Error('EIO')) }).reads.hold();
     hold.add(bytes('key'));
     await hold.loaded();
     expect(hold.add(bytes('key'))).toBe(true);
