@@ -28,11 +28,12 @@ import { setMaxListeners } from 'node:events';
 import type { StalledJob } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
 import { WakeUp } from '../lib/async/wake-up.js';
-import type { Cancel, Clock } from '../ports/clock.js';
+import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import { JobFailures } from './job-failures.js';
 import type { PartitionCopy } from './partition-copy.js';
 import { PartitionScope, type ScopeOperation } from './partition-scope.js';
+import { Rounds } from './rounds.js';
 
 /** Every job, with the words that log its failure. Each needs a case in test/partition/jobs. */
 export const JOBS = {
@@ -246,7 +247,7 @@ class Supervisor implements JobHandle {
       name: job.name,
       signal: ending.signal,
       ignoresRestore: job.on === 'replica',
-      nextRound: (intervalMs) => rounds.next(intervalMs),
+      nextRound: (intervalMs) => rounds.next(intervalMs, copy.number),
       attempts: () => this.failures.attempts(),
       observe: observer && ((operation) => observer.observe(job.name, copy.number, operation)),
     });
@@ -259,34 +260,5 @@ class Supervisor implements JobHandle {
     const cancel = delayMs === undefined ? undefined : node.clock.schedule(delayMs, () => changed.ring());
     await changed.rung();
     cancel?.();
-  }
-}
-
-/** One timer for all jobs that wait with the same interval. */
-class Rounds {
-  private readonly clock: Clock;
-  private readonly pending = new Map<number, { begun: Promise<void>; cancel: Cancel }>();
-
-  constructor(clock: Clock) {
-    this.clock = clock;
-  }
-
-  next(intervalMs: number): Promise<void> {
-    const known = this.pending.get(intervalMs);
-    if (known !== undefined) return known.begun;
-    let cancel: Cancel = () => undefined;
-    const begun = new Promise<void>((resolve) => {
-      cancel = this.clock.schedule(intervalMs, () => {
-        this.pending.delete(intervalMs);
-        resolve();
-      });
-    });
-    this.pending.set(intervalMs, { begun, cancel });
-    return begun;
-  }
-
-  cancel(): void {
-    for (const { cancel } of this.pending.values()) cancel();
-    this.pending.clear();
   }
 }

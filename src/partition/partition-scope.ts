@@ -49,7 +49,7 @@ export interface JobRun {
   readonly signal: AbortSignal;
   /** Whether the job goes on while a restore keeps the partition closed. */
   readonly ignoresRestore: boolean;
-  /** Resolves within `intervalMs`, together for all jobs on the node that wait with this interval. */
+  /** Resolves within `intervalMs`, at the partition's turn (see `Rounds`). */
   nextRound(intervalMs: number): Promise<void>;
   attempts(): Attempts;
   /** Called before each operation, and after each awaited one. An awaited operation waits for the result. */
@@ -421,7 +421,7 @@ export class PartitionScope implements RowReader {
     }
   }
 
-  /** As `sleep`, but all jobs on the node with this interval wake together, so that they share batches. */
+  /** As `sleep`, for periodic work. It ends at the partition's next turn (see `Rounds`), which may be sooner. */
   nextRound(intervalMs: number, wakeUp?: WakeUp): Promise<void> {
     if (this.job === undefined) return this.sleep(intervalMs, wakeUp);
     return this.doze(this.job.nextRound(intervalMs), wakeUp);
