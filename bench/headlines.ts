@@ -69,10 +69,19 @@ const RATES: readonly RateHeadline[] = [
   ...DAYS.map(({ title, scenario, callers }) => ({ title, scenario, callers, rivals: [POSTGRESQL] })),
 ];
 
+/** The protocols of a caller that has no client of Ringfold. */
+const PROTOCOLS = ['HTTP/1.1', 'unary gRPC'] as const;
+export type Protocol = (typeof PROTOCOLS)[number];
+export const PROTOCOL_CALLERS = 64;
+export const nodeClientTitle = (protocol: Protocol) =>
+  `lookups over ${protocol} from a Node.js client, ${PROTOCOL_CALLERS} callers`;
+export const h2loadTitle = (protocol: Protocol) => `lookups over ${protocol} from h2load, one node`;
+
 /** The figures that somebody who chooses a datastore asks for first. A figure that the run did not measure has no row. */
 export function headlineRows(report: Report): string[][] {
   return [
     ...RATES.map((headline) => rateRow(report, headline)),
+    ...PROTOCOLS.map((protocol) => protocolRow(report, protocol)),
     latencyRow(report, 'Latency of a lookup', 'lookups, one node', [REDIS_GET, POSTGRESQL_STATE]),
     latencyRow(report, 'Latency of an append', 'durable appends, one node', [REDIS_APPEND, POSTGRESQL]),
     ...BULK_KINDS.map((kind) =>
@@ -100,10 +109,29 @@ function rateRow(report: Report, headline: RateHeadline): string[] | undefined {
   return [
     `${headline.title}, ${headline.callers} callers`,
     `${rateOf(own[1])}${cpuOf(own[1])}`,
-    others
-      .map(([label, one]) => `${label}: ${rateOf(one)} (${figure(one.ratio!.median)} ×)${cpuOf(one)}`)
-      .join('<br>'),
+    rivalsCell(others),
   ];
+}
+
+/** A Node.js client is slower than the node, so only the rate of h2load shows the node's limit. */
+function protocolRow(report: Report, protocol: Protocol): string[] | undefined {
+  const title = `Lookups over ${protocol}`;
+  const headline = { title, scenario: h2loadTitle(protocol), callers: PROTOCOL_CALLERS, rivals: [ETCD] };
+  const [own, ...others] = ratesOf(report, headline);
+  const slower = report.results.find(({ scenario }) => scenario === nodeClientTitle(protocol));
+  const rates = [
+    own && `from h2load: ${rateOf(own[1])}`,
+    slower && `from a Node.js client: ${withLevelMark(`${figure(slower.median)}/s`, slower)}`,
+  ].filter((rate) => rate !== undefined);
+  if (rates.length === 0) return undefined;
+  const rivals = others.map(([label, one]): [string, ComparedFigure] => [`${label} from h2load`, one]);
+  return [`${title}, ${PROTOCOL_CALLERS} callers`, rates.join('<br>'), rivalsCell(rivals)];
+}
+
+function rivalsCell(rivals: readonly [string, ComparedFigure][]): string {
+  return rivals
+    .map(([label, one]) => `${label}: ${rateOf(one)} (${figure(one.ratio!.median)} ×)${cpuOf(one)}`)
+    .join('<br>');
 }
 
 function rateOf(row: ComparedFigure): string {

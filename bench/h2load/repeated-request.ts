@@ -1,5 +1,6 @@
 import { Client, credentials } from '@grpc/grpc-js';
 import { checkThat } from '../harness.js';
+import type { Protocol } from '../headlines.js';
 
 export const ANSWER_WITHIN_MS = 30_000;
 /** A gRPC message follows a flag for compression and its length in four bytes. */
@@ -7,7 +8,7 @@ const GRPC_PREFIX_BYTES = 5;
 
 /** A request whose answer always has the same size. */
 export interface RepeatedRequest {
-  readonly protocol: 'unary gRPC' | 'HTTP/1.1';
+  readonly protocol: Protocol;
   readonly url: string;
   /** A request with a body is a POST. */
   readonly body?: Buffer | string;

@@ -16,13 +16,13 @@ import { aGet } from '../fixture.js';
 import { h2load, sampleWithH2load } from '../h2load/h2load.js';
 import { grpcRequest, httpRequest, type RepeatedRequest } from '../h2load/repeated-request.js';
 import { figure, type Scale, SEED, withDirectory } from '../harness.js';
+import { PROTOCOL_CALLERS as CALLERS, h2loadTitle } from '../headlines.js';
 import { etcd, type RunningEtcd, rangeMethod, startEtcd } from '../peers/etcd.js';
 import { whyNotHere } from '../peers/peer.js';
 import { type RunningRingfold, startRingfold } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
 import { warmUpInSteps, warmUpText } from '../warm-up.js';
 
-const CALLERS = 64;
 const CALLS: Record<Scale['name'], number> = { full: 10_000, small: 100 };
 /** h2load sends the same body with every request, so all lookups are of one customer. */
 const CUSTOMER = customerNames(1)[0]!;
@@ -86,7 +86,7 @@ async function measure(all: readonly Entry[], { scale, note }: Run): Promise<Com
     for (let round = 0; round < scale.repetitions; round++) {
       for (const [at, entry] of entries.entries()) series[at]!.samples.push(await sample(entry));
     }
-    figures.push(...figuresOf(`lookups over ${protocol} from h2load, one node`, CALLERS, series));
+    figures.push(...figuresOf(h2loadTitle(protocol), CALLERS, series));
   }
   return figures;
 }

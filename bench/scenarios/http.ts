@@ -15,21 +15,23 @@ import {
   type WarmUpOutcome,
   withDirectory,
 } from '../harness.js';
+import { PROTOCOL_CALLERS as CALLERS, nodeClientTitle, type Protocol } from '../headlines.js';
 import { type ClusterNode, RingfoldCluster } from '../ringfold-cluster.js';
 import type { Scenario } from '../scenario.js';
 import { continuing } from '../timed-loop.js';
 import { warmUpText, warmUpWithCallers } from '../warm-up.js';
 
-const CALLERS = 64;
-
 interface State {
   readonly orders: { readonly placed: number };
 }
 
-/** What callers get without the client of this package, which sends many lookups in one message. */
+/**
+ * What a Node.js program gets without the client of this package, which sends many lookups in one message. The program
+ * limits these rates. The scenario `h2load` shows the node's limit.
+ */
 export const httpScenario: Scenario = {
   name: 'http',
-  about: 'lookups over HTTP beside unary gRPC calls, on one node',
+  about: 'lookups over HTTP and unary gRPC from Node.js clients, on one node',
   peers: [],
   conditions: ({ customers, eventsPerCustomer, grpcCallsPerRun, repetitions, comparison: { steady } }) => ({
     nodes: [1],
@@ -73,12 +75,17 @@ async function measure({ nodes, pids }: RingfoldCluster, scale: Scale): Promise<
   const { address, httpUrl } = nodes[0]!;
   const agent = new Agent({ keepAlive: true });
   const channel = new Client(address, credentials.createInsecure());
-  const protocol = (how: string, lookUp: (id: string) => Promise<State>) => {
+  const protocol = (how: Protocol, lookUp: (id: string) => Promise<State>) => {
     const call = async (at: number) => {
       const state = await lookUp(customerIdOf(at, scale.customers));
       checkThat(state.orders.placed === scale.eventsPerCustomer, 'a state lacks orders');
     };
-    return { operation: continuing({ how, call }), rates: [] as number[], warmUps: [] as WarmUpOutcome[] };
+    return {
+      how,
+      operation: continuing({ how, call }),
+      rates: [] as number[],
+      warmUps: [] as WarmUpOutcome[],
+    };
   };
   const protocols = [
     protocol('HTTP/1.1', (id) => overHttp(agent, httpUrl, id)),
@@ -92,8 +99,8 @@ async function measure({ nodes, pids }: RingfoldCluster, scale: Scale): Promise<
       for (const { operation, rates } of protocols)
         rates.push((1000 * calls) / (await closedLoop(CALLERS, calls, operation.call)));
     }
-    return protocols.map(({ operation, rates, warmUps }) => ({
-      ...measurement(`lookups over ${operation.how}, ${CALLERS} callers`, '1/s', rates),
+    return protocols.map(({ how, rates, warmUps }) => ({
+      ...measurement(nodeClientTitle(how), '1/s', rates),
       warmUps,
     }));
   } finally {

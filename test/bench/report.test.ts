@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest';
 import { drawCharts } from '../../bench/charts.js';
 import { figuresOf } from '../../bench/compare.js';
 import { checkState, customerNames, foldHistory, historyOf, writerNames } from '../../bench/customers.js';
-import { FULL, spreadOf } from '../../bench/harness.js';
-import { APPENDS, LOOKUPS } from '../../bench/headlines.js';
+import { FULL, measurement, spreadOf } from '../../bench/harness.js';
+import { APPENDS, h2loadTitle, LOOKUPS, nodeClientTitle } from '../../bench/headlines.js';
 import { besideTitle } from '../../bench/latency/bulk-work.js';
 import { latencyFigure } from '../../bench/latency/latency-figure.js';
 import { mergeReports, type Report } from '../../bench/report.js';
@@ -171,6 +171,22 @@ describe('the report of a benchmark', () => {
       `| A shop's day, both behind HTTP, 400 callers | ${cells} |`,
       `| A shop's day, both behind HTTP, batches of 20, 400 callers | ${cells} |`,
       `| A shop's day behind HTTP, three nodes, 64 callers | ${cells} |`,
+    ]);
+  });
+
+  it('has a headline for each protocol, with the rates of h2load and of a Node.js client', () => {
+    const figures = figuresOf(h2loadTitle('unary gRPC'), 64, [
+      { system: 'Ringfold', how: 'get', samples: [{ calls: 1, perSecond: 900 }] },
+      { system: 'etcd 3', how: 'get', samples: [{ calls: 1, perSecond: 600 }] },
+    ]);
+    const results = [
+      measurement(nodeClientTitle('HTTP/1.1'), '1/s', [400]),
+      measurement(nodeClientTitle('unary gRPC'), '1/s', [300]),
+    ];
+    const text = renderResults({ ...report, results, comparison: { figures, skipped: [] } }, [], []);
+    expect(text.split('\n').slice(4, 6)).toEqual([
+      '| Lookups over HTTP/1.1, 64 callers | from a Node.js client: 400/s |  |',
+      '| Lookups over unary gRPC, 64 callers | from h2load: 900/s<br>from a Node.js client: 300/s | etcd from h2load: 600/s (1.5 ×) |',
     ]);
   });
 
