@@ -2,6 +2,7 @@
  * The node's writer for sales. It reads the ledgers of all possible holders, and stores the steps that `planSale`
  * gives. A sale that needs more than one step is marked, so that `SaleSettler` can finish it.
  */
+import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { untilDecided } from '../../core/retry-budget.js';
@@ -80,6 +81,7 @@ interface Begun {
 const TRACKED_SEARCH_MS_MAX = 1000;
 
 const NOTHING_STORED = { refusal: undefined, events: [], warnings: [], appended: undefined };
+const REMOVED: SaleOutcome = { ...NOTHING_STORED, customerId: '', isRemoved: true };
 
 /**
  * Stores the sales from a node's reports, webhooks and tracked messages. They share one cache of ledgers and one write
@@ -240,7 +242,7 @@ class SaleWrite {
     const { report, appendId, isRemoved } = this.#request;
     const found = await this.#reachableCandidates();
     const marked = found.every(({ isLinked }) => isLinked) ? [] : await this.#markedCopies(found);
-    if (await isRemoved?.()) return { ...NOTHING_STORED, customerId: '', isRemoved: true };
+    if (await isRemoved?.()) return REMOVED;
     const { missing } = this.#search;
     if (marked.length > 0 && missing === undefined) return marked;
     // A marked copy may yet go to the missing partition, so it neither gets this report nor loses the sale.
@@ -250,6 +252,15 @@ class SaleWrite {
     const plan = this.#plan(report, candidates);
     const { customerId } = plan;
     if (plan.isAmbiguous) return { ...NOTHING_STORED, customerId, warnings: plan.warnings };
+    if (plan.seemsRemoved && !this.#hasRetention()) {
+      // The order may have moved on while the streams were read, or be in a partition that the first search has missed.
+      const search = await searchHolders(this.#parts, report, this.#context);
+      if (!search.customerIds.every((id) => candidates.some((one) => one.customerId === id))) {
+        if (!this.#isTracked) this.#search = search;
+        return undefined;
+      }
+      if (!search.hasMore && !search.lacksIndex) return REMOVED;
+    }
     // An order that has moved since the search also seems to have moved to nobody.
     if (plan.isOutdated)
       return (await this.#isSearchUnchanged(customerId))
@@ -279,6 +290,11 @@ class SaleWrite {
     this.#lateName = isNameLate && stored.refusal === undefined ? (this.#lateName ?? name) : undefined;
     if (mark !== undefined && stored.refusal === undefined) this.#marks.push({ customerId, mark });
     return { plan, stored, moves, mark };
+  }
+
+  /** With retention, an order may count for a customer who no longer has its events. */
+  #hasRetention(): boolean {
+    return this.#parts.model.aggregates.some(({ type, retain }) => type === CUSTOMER && retain !== undefined);
   }
 
   /** Returns the marked copies that could mislead the plan. */

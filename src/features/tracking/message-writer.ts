@@ -36,7 +36,7 @@ const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
   'CUSTOMER_REMOVED',
 ] as const);
 
-export type Written = 'stored' | 'repeated' | 'no-stream';
+export type Written = 'stored' | 'repeated' | 'suppressed' | 'no-stream';
 
 export interface Receipt {
   readonly written: Written;
@@ -142,6 +142,7 @@ export class MessageWriter {
         { ...recipient, appendId, message, order },
         this.#context,
       );
+      if (outcome.isRemoved) return { written: 'suppressed', warnings: [] };
       const warnings = outcome.warnings.map(ledgerWarning);
       if (order.productsFault !== undefined) warnings.push(badProducts(order.productsFault));
       return { written: writtenBy(outcome.appended), warnings };

@@ -33,7 +33,7 @@ export async function writeOrder(
   parts: OrderParts,
   { message, order, appendId = parts.people.services.random.uuid(), ...recipient }: OrderRequest,
   context: CallContext,
-): Promise<Pick<SaleOutcome, 'appended' | 'warnings'>> {
+): Promise<Pick<SaleOutcome, 'appended' | 'warnings' | 'isRemoved'>> {
   const { messageId, choices, occurredAtMs } = message;
   const orderLine = orderLineOf(order, message.data, canKeepMessages(parts));
   if (orderLine === undefined) return { appended: undefined, warnings: [] };

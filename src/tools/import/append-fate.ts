@@ -4,6 +4,7 @@ import type { NumberedAppend } from './imported-append.js';
 /**
  * The outcome of an append.
  * - `revived`: it was written, and brought back a removed customer.
+ * - `suppressed`: it is part of a removed customer's order.
  * - `changed`: the store keeps another version of it.
  * - `waiting`: it is corrected after the whole file has been read.
  */
@@ -13,6 +14,7 @@ export type Fate =
   | 'repeated'
   | 'filtered'
   | 'removed'
+  | 'suppressed'
   | 'changed'
   | 'corrected'
   | 'waiting'

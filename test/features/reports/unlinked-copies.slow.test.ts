@@ -1,6 +1,7 @@
 /** One order that two sources store for different customers, or under different ids, counts once. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { HOLDERS_PER_KEY_MAX } from '../../../src/features/base/find-customers-by-index.js';
 import { runOn } from '../../support/backup-repository.js';
 import { collect } from '../../support/collect.js';
 import { shopifyOrder, table } from '../../support/shop-exports.js';
@@ -19,7 +20,7 @@ let shop: TrackedShop;
 let count = 1000;
 
 beforeAll(async () => {
-  shop = await TrackedShop.start();
+  shop = await TrackedShop.start({ metricsListen: '127.0.0.1:0' });
   for (const name of [undefined, 'north', 'south'])
     await shop.connect(name ?? 'main', { vendor: 'woocommerce', shop: name }, SECRET);
 });
@@ -371,6 +372,164 @@ describe('a merged file of an order and its refund', () => {
     await shop.client.persons.remove(buyer);
     await importing(file);
     expect(await holders()).toEqual({});
+  });
+});
+
+describe('a late record of an order that has left its customer', () => {
+  type Order = ReturnType<typeof newOrder>;
+  const removeBuyer = async ({ email }: Order) =>
+    shop.client.persons.remove((await shop.client.person({ email }))!);
+
+  const reported = (kind: 'refund' | 'payment') => async (order: Order, amount: number) => {
+    const charge = { id: `re_${amount}_${order.number}`, orderId: String(order.number), ...euros(amount) };
+    const sender = { source: 'stripe', customerId: order.userId, asOf: new Date(LATER) };
+    const { status } = await shop.client.report(
+      kind === 'refund' ? { ...sender, refund: charge } : { ...sender, payment: charge },
+    );
+    return status === 'suppressed';
+  };
+  const suppressedCount = async () => {
+    const metrics = await (await fetch(`http://${shop.node.metricsAddress}/metrics`)).text();
+    return Number(/ringfold_tracked_messages_total\{result="suppressed"\} (\d+)/.exec(metrics)![1]);
+  };
+  const tracked = (event: string) => async (order: Order, total: number) => {
+    const before = await suppressedCount();
+    await order.track(event, { total }, { messageId: `${event} ${total} ${order.number}` });
+    return (await suppressedCount()) > before;
+  };
+  const imported = (type: string) => async (order: Order, amount: number) => {
+    const money = type.startsWith('order')
+      ? { itemCount: 1, total: euros(amount) }
+      : { amount: euros(amount) };
+    const data = { orderId: String(order.number), ...money };
+    const occurredAt = new Date(Date.parse(LATER) + amount * 1000);
+    const line = { customerId: `file-${order.number}`, type, occurredAt, data };
+    const { exitCode, output, removedEvents } = await shop.import(
+      JSON.stringify(line),
+      '--on-removed',
+      'skip',
+    );
+    expect(exitCode, output).toBe(0);
+    return removedEvents === 1 && output.includes('1 record of removed persons dropped');
+  };
+
+  /** Each has the way of the copy, and a sender that returns whether it was told of a suppression. */
+  const refunds = [
+    ['a reported refund', 'a report', reported('refund')],
+    ['a tracked refund', 'a tracked user', tracked('Order Refunded')],
+    ["a file's refund", 'a file of events', imported('payment-refunded')],
+  ] as const;
+
+  it.for([
+    ...refunds,
+    ['a reported payment', 'a report', reported('payment')],
+    ['a tracked cancellation', 'a tracked user', tracked('Order Cancelled')],
+    ["a file's payment", 'a file of events', imported('payment-received')],
+    ["a file's cancellation", 'a file of events', imported('order-cancelled')],
+  ] as const)("is suppressed once the shop's buyer is removed: %s", async ([, way, send]) => {
+    const order = newOrder();
+    await order.ways[way]();
+    await order.ways['a webhook']();
+    await removeBuyer(order);
+    const ownId = way === 'a file of events' ? `file-${order.number}` : order.userId;
+    const events = await shop.events(ownId);
+    const isTold = await send(order, 50);
+    expect(await shop.events(ownId)).toEqual(events);
+    expect(isTold).toBe(true);
+  });
+
+  it.for(refunds)('counts until the removal, and stays out afterwards: %s', async ([, way, send]) => {
+    const order = newOrder();
+    await order.ways[way]();
+    await send(order, 5);
+    await order.ways['a webhook']();
+    expect(await send(order, 10)).toBe(false);
+    expect(await order.holders()).toEqual({ buyer: [35, 50] });
+    await removeBuyer(order);
+    const answers = [await send(order, 5), await send(order, 10), await send(order, 20)];
+    expect(await order.holders()).toEqual({});
+    // An import counts a line that its own customer has had as already stored.
+    expect(answers).toEqual([way !== 'a file of events', true, true]);
+  });
+
+  it.for(refunds)("is suppressed although a stranger's order has the number: %s", async ([, way, send]) => {
+    const order = newOrder();
+    await order.ways[way]();
+    await order.ways['a webhook']();
+    await removeBuyer(order);
+    const other = { totalMinor: 7000, placedAt: new Date('2024-06-01T12:00:00Z') };
+    await order.report(other, { source: 'erp', customerId: `stranger-${order.number}` });
+    expect(await send(order, 20)).toBe(true);
+    expect(await order.holders()).toEqual({ stranger: [70, 0] });
+  });
+
+  it("is suppressed once the source's new buyer is removed", async () => {
+    const order = newOrder();
+    const nextId = `next-${order.number}`;
+    await order.report();
+    await order.report({}, { customerId: nextId, asOf: new Date(LATER) });
+    expect(await order.holders()).toEqual({ next: [50, 0] });
+    await shop.client.persons.remove((await shop.client.person(nextId))!);
+    expect(await reported('refund')(order, 20)).toBe(true);
+    expect(await order.holders()).toEqual({});
+  });
+
+  it("changes no order once the shop's buyer is removed: a tracked change", async () => {
+    const order = newOrder();
+    await order.ways['a tracked user']();
+    await order.ways['a webhook']();
+    await removeBuyer(order);
+    const events = await shop.events(order.userId);
+    await order.track('Order Updated', { total: 60 });
+    expect(await shop.events(order.userId)).toEqual(events);
+  });
+
+  it("is stored while the source's new buyer has the order", async () => {
+    const order = newOrder();
+    await order.report();
+    await order.report({}, { customerId: `next-${order.number}`, asOf: new Date(LATER) });
+    expect(await reported('refund')(order, 20)).toBe(false);
+    expect(Object.values(await order.holders()).reduce((sum, [netSales]) => sum + netSales!, 0)).toBe(30);
+  });
+
+  it.for(refunds)(
+    'is stored if too many customers have the number to prove a removal: %s',
+    async ([, way, send]) => {
+      const order = newOrder();
+      await order.ways[way]();
+      await order.ways['a webhook']();
+      await removeBuyer(order);
+      const other = { totalMinor: 7000, placedAt: new Date('2024-06-01T12:00:00Z') };
+      for (let at = 0; at <= HOLDERS_PER_KEY_MAX; at++)
+        await order.report(other, {
+          source: 'erp',
+          shop: `shop-${at}`,
+          customerId: `a${at}-${order.number}`,
+        });
+      expect(await send(order, 20)).toBe(false);
+    },
+  );
+
+  it('counts for a new order of the customer with the same number', async () => {
+    const order = newOrder();
+    await order.ways['a tracked user']();
+    await order.ways['a webhook']();
+    await removeBuyer(order);
+    await order.report({ totalMinor: 7000, placedAt: new Date('2024-10-02T18:00:00Z') });
+    expect(await reported('refund')(order, 20)).toBe(false);
+    expect(await order.holders()).toEqual({ user: [50, 0] });
+  });
+
+  it("counts for another shop's order with the same number", async () => {
+    const order = newOrder();
+    await order.report({}, { shop: 'north' });
+    await order.post({}, 'north');
+    await removeBuyer(order);
+    const refund = { id: `re_${order.number}`, orderId: String(order.number), ...euros(20) };
+    const sender = { shop: 'south', customerId: order.userId, asOf: new Date(LATER) };
+    await shop.client.report({ ...sender, source: 'stripe', refund });
+    await order.report({ totalMinor: 7000 }, sender);
+    expect(await order.holders()).toEqual({ user: [50, 0] });
   });
 });
 

@@ -34,6 +34,7 @@ import {
   latestHolderOf,
   repeatsRemovedLine,
 } from './order-holders.js';
+import { isPartOfRemovedOrder } from './removed-order-parts.js';
 import type { Report } from './report.js';
 import { entriesOf } from './report-draft.js';
 import { entriesBefore, type Possession } from './stored-sale.js';
@@ -52,6 +53,11 @@ export interface SalePlan extends Step {
   readonly isKeeper?: boolean;
   /** If true, store nothing: the source has since given the order to a buyer who was removed. */
   readonly isOutdated?: boolean;
+  /**
+   * If true, the report is about an order that has moved, and that none of the customers has. Suppress the report if a
+   * new and complete search finds no further customer. Otherwise follow the plan.
+   */
+  readonly seemsRemoved?: boolean;
   /** If true, store nothing: the report has no internal id, and matches several orders. */
   readonly isAmbiguous?: boolean;
 }
@@ -102,7 +108,8 @@ export function planSale(
   });
   if (hasMovedToNobody(main, earlier) || repeatsRemovedLine(main, holdings))
     return { ...unmoved, isOutdated: true, warnings: ['older'] };
-  if (others.length === 0) return unmoved;
+  const seemsRemoved = isPartOfRemovedOrder(main, found);
+  if (others.length === 0) return { ...unmoved, seemsRemoved };
 
   const chosen = isCharge(main)
     ? buyerOf(fresh, earlier[0]!, earlier, main.kind === 'payment' ? main : undefined)
@@ -132,6 +139,8 @@ export function planSale(
       .flatMap((one) => timeRepairOf(main, one)),
     warnings,
     isKeeper,
+    // A charge may prove that it belongs to another customer's order.
+    seemsRemoved: seemsRemoved && holder.isLinked && !isKeeper && charges.moves.length === 0,
     mayMerge: holdings.some(
       (one) => one !== holder && !(one.isLinked && holder.isLinked) && haveCopies(held, one.entries),
     ),

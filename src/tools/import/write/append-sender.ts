@@ -86,7 +86,8 @@ export class AppendSender implements ImportTarget {
     for (const [append, fate] of fates) {
       if ((fate === 'written' || fate === 'revived') && !isReserved(append.aggregate))
         this.#onWritten?.(append);
-      if (!(fate instanceof RingfoldError)) this.#result.add(fate, append);
+      if (fate === 'suppressed') suppressed.push(append);
+      else if (!(fate instanceof RingfoldError)) this.#result.add(fate, append);
       else if (removalPositionOf(fate) !== undefined) suppressed.push(append);
       else if (isFatal(fate)) fatal ??= fate;
       else this.#fail(append, fate);

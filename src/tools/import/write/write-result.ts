@@ -32,7 +32,7 @@ class ListedCustomers {
 export class WriteResult {
   readonly remarks = new Remarks();
   readonly fates = new FateCounts();
-  /** Records that the node refused because their person was removed. */
+  /** Records that stay out because their person or their order was removed. */
   readonly suppressed = new SuppressedRecords(this.remarks);
   /** Customers who were removed after an earlier import. */
   readonly removedCustomers = new ListedCustomers();

@@ -102,6 +102,25 @@ export class OtherHolders {
     });
   }
 
+  /**
+   * Searches again, and returns the records whose candidates are all the customers with their order number. `of` answers
+   * from a copy of the index, which lacks the orders that have moved since the import began.
+   */
+  async withAllHolders<Part extends Holders & Pick<Wanted, 'appends'> & { record: Pick<Wanted, 'report'> }>(
+    parts: readonly Part[],
+  ): Promise<Part[]> {
+    const orders = new IndexLookup(this.#store, this.#callOptions, 'order', normalOrderId);
+    const keys = parts.map(({ record }) => searchKeysOf(record.report).orders);
+    const found = await orders.find(keys.flat());
+    if (orders.refusal !== undefined) return [];
+    return parts.filter(({ appends, candidates }, at) => {
+      const knownIds = [appends[0]!, ...candidates].map(({ customerId }) => customerId);
+      return keys[at]!.map((key) => found.get(key) ?? []).every(
+        (ids) => !isCommon(ids) && ids.every((id) => knownIds.includes(id)),
+      );
+    });
+  }
+
   /** Returns the customers whose person has a redacted name. */
   async withRedactedName(customerIds: readonly string[]): Promise<Set<string>> {
     // A fold that fails must not stop the import of sales.

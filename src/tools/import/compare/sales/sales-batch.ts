@@ -120,7 +120,16 @@ export class SalesBatch {
     if (append !== line) this.#add(line, append === undefined ? [] : [append]);
   }
 
-  add(part: RecordPart): void {
+  /** As `SalePlan.seemsRemoved`. Ask before `add`, because no search finds the new holder of a planned move. */
+  seemsRemoved(part: RecordPart): boolean {
+    const [own, others] = this.#holdersOf(part);
+    const hasMovesOut = [own, ...others].some(({ isLinked, ledger }) => isLinked && ledger.hasMovesOut);
+    // With retention, an order may count for a customer who no longer has its events.
+    return hasMovesOut && !this.#context.hasRetention && this.#planOf(part).seemsRemoved === true;
+  }
+
+  /** @param hasAllHolders whether the record has seemed removed, and a new search has found no further customer */
+  add(part: RecordPart, hasAllHolders: boolean): void {
     const { record, appends } = part;
     const first = appends[0]!;
     if (first.hasRemovedBuyer) {
@@ -128,6 +137,10 @@ export class SalesBatch {
       return;
     }
     const plan = this.#planOf(part);
+    if (plan.seemsRemoved && hasAllHolders) {
+      for (const append of appends) this.decisions.set(append, 'suppressed');
+      return;
+    }
     if (plan.isOutdated || plan.isAmbiguous) {
       for (const append of appends) this.decisions.set(append, 'repeated');
       if (plan.isAmbiguous) record.remark(WARNING_REMARKS['ambiguous-order'], first);

@@ -150,12 +150,15 @@ export class SalesComparison implements Comparison {
         return stream && stream.nextRevision > 0n && stream.names.length === 0 ? line.customerId : [];
       }),
     );
+    const searched = new Set(
+      await this.#holders.withAllHolders([...parts.values()].filter((part) => plan.seemsRemoved(part))),
+    );
     for (const line of lines) {
       const part = parts.get(line);
       const billed = line.billedOn !== undefined && partsByRecord.get(line.record);
       if (billed) plan.addName(line, billed, redactedIds.has(line.customerId));
       else if (!sales.has(line)) streamOf(line)?.plan(line);
-      else if (part !== undefined) plan.add(part);
+      else if (part !== undefined) plan.add(part, searched.has(part));
       if (context.hasRetention && streamOf(line)?.lacksStart) part?.record.remark(TRUNCATED, line);
     }
     plan.end();
