@@ -66,7 +66,7 @@ export default defineConfig({
     maxWorkers: 2,
     sequence: { sequencer: HeavyFirst },
     // Test runs share transformed modules. The cache's key does not cover mutants.
-    experimental: { fsModuleCache: mutants.length === 0 },
+    fsModuleCache: mutants.length === 0,
     // `npm run coverage` measures the simulator and the tests that run in one process. It does not count code that only
     // real processes run: operator commands, listeners at start and stop, and interrupted recoveries.
     coverage: {

@@ -40,14 +40,10 @@ export function postWithDispatcher(dispatcher: Dispatcher): Post {
       dispatcher.dispatch(
         { method: 'POST', path: PATH, body: json },
         {
-          onConnect: () => undefined,
-          onHeaders: () => true,
-          onData(chunk) {
-            chunks.push(chunk);
-            return true;
-          },
-          onComplete: () => resolve(Buffer.concat(chunks).toString()),
-          onError: reject,
+          onRequestStart: () => undefined,
+          onResponseData: (_, chunk) => void chunks.push(chunk),
+          onResponseEnd: () => resolve(Buffer.concat(chunks).toString()),
+          onResponseError: (_, error) => reject(error),
         },
       );
     });

@@ -30,7 +30,7 @@ export async function* rowsOf<Page extends { nextPageToken?: string }>(
 
 /** Waits for a count or a build however long it takes, because it ends. */
 export async function askPatiently<Answer>(path: string): Promise<Answer> {
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     try {
       return await ask<Answer>(path);
     } catch (error) {

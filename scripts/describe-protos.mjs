@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import protobuf from 'protobufjs';
-import descriptor from 'protobufjs/ext/descriptor/index.js';
+import descriptor from 'protobufjs/ext/descriptor.js';
 
 const { FileDescriptorProto, FieldDescriptorProto, FileOptions } = descriptor;
 const { Type, Label } = FieldDescriptorProto;

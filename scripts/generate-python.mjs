@@ -1,7 +1,7 @@
 // Generates the messages of the Python client, and their types, from the descriptors that reflection serves. With
 // --check: fails when they are stale. Code from protoc would tie the package to a few versions of protobuf.
 import { readFileSync, writeFileSync } from 'node:fs';
-import descriptor from 'protobufjs/ext/descriptor/index.js';
+import descriptor from 'protobufjs/ext/descriptor.js';
 import { fileDescriptors } from '../src/codec/generated/descriptors.js';
 
 const TARGET = 'clients/python/src/ringfold/_messages';

@@ -89,7 +89,7 @@ function queriesOf(
     read: ({ anonymousId }) => firstRow('read', anonymousId),
     async withSegments(work) {
       const working = work().then(() => true);
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         isDone = await Promise.race([working, pause(UPDATE_INTERVAL_MS, false)]);
         await pool.query(queryOf('updateMembers'));
       }

@@ -1,4 +1,4 @@
-import type { MetricValueWithName } from 'prom-client';
+import type { MetricValueWithName } from '@prometheus-io/client';
 import { assert } from '../lib/assert.js';
 import type { Counter, Gauge, Histogram, MetricDefinition } from '../ports/metrics.js';
 
@@ -56,7 +56,7 @@ export class MetricFamily {
     this.reported.clear();
   }
 
-  /** Returns all series in the form that prom-client's registry expects. */
+  /** Returns all series in the form that the library's registry expects. */
   readonly get = async () => {
     const { name, help, kind: type } = this.definition;
     const values: MetricValueWithName<string>[] = [];

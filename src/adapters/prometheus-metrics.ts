@@ -1,4 +1,4 @@
-import { collectDefaultMetrics, type Metric, Registry } from 'prom-client';
+import { collectDefaultMetrics, type Metric, Registry } from '@prometheus-io/client';
 import { assert } from '../lib/assert.js';
 import type {
   Counter,
@@ -24,10 +24,16 @@ export interface PrometheusMetricsOptions {
  * process.
  */
 const EVENT_LOOP_RESOLUTION_MS = 100;
+/** These are left out, because they need a second timer that wakes the process. The library has no switch for them. */
+const UTILIZATION_METRICS = [
+  'nodejs_eventloop_utilization_summary',
+  'nodejs_eventloop_utilization_histogram',
+];
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
- * Metrics in Prometheus' text format. prom-client writes the text and measures the process. The node's own numbers are
- * plain fields (prometheus-metric-family.ts), because prom-client's counters look up their labels on each use.
+ * Metrics in Prometheus' text format. The client library writes the text and measures the process. The node's own numbers are
+ * plain fields (prometheus-metric-family.ts), because the library's counters look up their labels on each use.
  */
 export class PrometheusMetrics implements Metrics {
   /** The content type of `text()`. */
@@ -41,14 +47,16 @@ export class PrometheusMetrics implements Metrics {
       assert(!this.families.has(definition.name), `metric ${definition.name} is defined once`);
       const family = new MetricFamily(definition);
       this.families.set(definition.name, family);
-      // The cast is needed because the type allows only prom-client's own classes. A scrape calls only `get`.
+      // The cast is needed because the type allows only the library's own classes. A scrape calls only `get`.
       this.registry.registerMetric(family as unknown as Metric);
     }
     if (ofProcess) {
       collectDefaultMetrics({
         register: this.registry,
         eventLoopMonitoringPrecision: EVENT_LOOP_RESOLUTION_MS,
+        eventLoopUtilizationTimeout: TIMER_MS_MAX,
       });
+      for (const name of UTILIZATION_METRICS) this.registry.removeSingleMetric(name);
     }
   }
 

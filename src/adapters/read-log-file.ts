@@ -93,7 +93,7 @@ export class ReadLogFile implements ReadLog {
     const file = await open(this.path, APPEND_WITHOUT_WAITING, OWNER_ONLY.mode);
     try {
       let writtenAtMs = clock.monotonicMs();
-      for (let done = 0; done < bytes.length; ) {
+      for (let done = 0; done < bytes.length;) {
         try {
           done += (await file.write(bytes, done)).bytesWritten;
           writtenAtMs = clock.monotonicMs();

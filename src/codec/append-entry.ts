@@ -152,7 +152,7 @@ function readForm(reader: Reader, field: number, entry: AppendEntry): boolean {
 
 function readWithValues(reader: Reader, entry: AppendEntry): void {
   const values: ValueWrite[] = [];
-  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd);) {
     const field = reader.field();
     if (field === 1) readAppend(reader, entry);
     else if (field === 2) values.push(readValue(reader));
@@ -169,7 +169,7 @@ function readValue(reader: Reader): ValueWrite {
 
 function readAppend(reader: Reader, entry: AppendEntry): void {
   let streams: StreamAppend[] | undefined;
-  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd);) {
     const field = reader.field();
     if (field === 1) entry.appendId = reader.bytes();
     else if (field === 2) entry.requestDigest = reader.bytes();
@@ -185,7 +185,7 @@ function readStream(reader: Reader): StreamAppend {
   let expectedKind: number = EXPECTED_KINDS.any;
   let revision = 0;
   let events: EntryEvent[] | undefined;
-  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd);) {
     const field = reader.field();
     if (field === 1) aggregateType = reader.name();
     else if (field === 2) expectedKind = reader.int32();
@@ -204,7 +204,7 @@ function readEvent(reader: Reader): EntryEvent {
     metadata: NO_BYTES,
     occurredAtMs: undefined,
   };
-  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd);) {
     const field = reader.field();
     if (field === 1) event.type = reader.name();
     else if (field === 2) event.version = reader.uint32();

@@ -98,7 +98,7 @@ export function layoutOfCommit(value: Uint8Array): { recordedAtMs: number; event
 /** The field numbers are those of `StoredEvent`. */
 function layoutOfEvent(reader: Reader): EventLayout {
   const event = { type: NO_SPAN, version: 0, data: NO_SPAN, metadata: NO_SPAN, occurredBeforeMs: 0 };
-  for (const end = reader.uint32() + reader.pos; reader.pos < end; ) {
+  for (const end = reader.uint32() + reader.pos; reader.pos < end;) {
     const tag = reader.uint32();
     const field = tag >>> 3;
     if (field === 1) event.type = skipSpan(reader);

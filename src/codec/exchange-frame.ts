@@ -111,7 +111,7 @@ export function decodeFrame<Call>(
         if (calls.length === EXCHANGE_CALLS_MAX) excess.push(skimCall(reader, lengthBytes).id);
         else calls.push(readCall(reader, lengthBytes, fromWire));
       } else if (next === FRAME_TAGS.cancelled) {
-        for (const end = reader.uint32() + reader.pos; reader.pos < end; ) cancelled.push(reader.uint32());
+        for (const end = reader.uint32() + reader.pos; reader.pos < end;) cancelled.push(reader.uint32());
       } else if (next === FRAME_TAGS.oneCancelled) cancelled.push(reader.uint32());
       else reader.skipType(next & 7);
     }
@@ -151,7 +151,7 @@ function readCall<Call>(
 function skimCall(reader: FrameReader, lengthBytes: number): { id: number; request: Uint8Array } {
   let id = 0;
   let request: Uint8Array = NO_BYTES;
-  for (const end = reader.pos + lengthBytes; reader.pos < end; ) {
+  for (const end = reader.pos + lengthBytes; reader.pos < end;) {
     const next = reader.uint32();
     if (next === CALL_TAGS.id) id = reader.uint32();
     else if ((next & 7) !== LENGTH_DELIMITED) reader.skipType(next & 7);

@@ -20,7 +20,7 @@ const recentNames = new Array<string>(256).fill('');
  * - A string that is not UTF-8 is an error, as proto3 demands. So is a string that is shorter than its length says.
  */
 class StrictReader extends protobuf.BufferReader {
-  private tag = 0;
+  #tag = 0;
   /** Caches `buf.buffer`, because each read of that property is a slow call into V8. */
   private memory: ArrayBufferLike | undefined = undefined;
 
@@ -48,7 +48,6 @@ class StrictReader extends protobuf.BufferReader {
     return toSafeNumber(value) as never;
   }
 
-  // protobufjs truncates a string whose length points past the end, but such a message is damaged.
   override string(): string {
     const length = this.uint32();
     const start = this.pos;
@@ -91,12 +90,12 @@ class StrictReader extends protobuf.BufferReader {
 
   /** Returns the number of the next field. Read its value next, or call `skipField`. */
   field(): number {
-    this.tag = this.uint32();
-    return this.tag >>> 3;
+    this.#tag = this.tag();
+    return this.#tag >>> 3;
   }
 
   skipField(): void {
-    this.skipType(this.tag & 7);
+    this.skipType(this.#tag & 7, 0, this.#tag >>> 3);
   }
 
   /** Limits reading to the nested message that comes next. Returns the end of the outer message, for `hasField`. */
@@ -170,8 +169,12 @@ function toSafeNumber(value: number | bigint): number {
   return number;
 }
 
-export { StrictReader as Reader };
-export const Writer = MessageWriter;
-/** Without `Long`, so that defaults of 64-bit fields are the number 0. */
-export const util = { ...protobuf.util, Long: undefined };
-export const roots: Record<string, unknown> = {};
+export { MessageWriter as Writer, StrictReader as Reader };
+
+/** What the generated code imports. `util` has no `Long`, so that defaults of 64-bit fields are the number 0. */
+export default {
+  Reader: StrictReader,
+  Writer: MessageWriter,
+  util: { ...protobuf.util, Long: undefined },
+  roots: {},
+};

@@ -69,10 +69,7 @@ export interface StateBefore {
 }
 
 export type ExpectedRevision =
-  | { kind: 'any' }
-  | { kind: 'no_stream' }
-  | { kind: 'stream_exists' }
-  | { kind: 'exact'; revision: number };
+  { kind: 'any' } | { kind: 'no_stream' } | { kind: 'stream_exists' } | { kind: 'exact'; revision: number };
 
 /** The caller's identity, deadline and cancellation. */
 export interface CallContext extends Budgeted {

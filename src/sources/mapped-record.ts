@@ -193,6 +193,7 @@ export class MappedRecord {
     if (cells === undefined) return undefined;
     const rules = UTC_COLUMN.test(cells.column) ? { ...this.spelling, zone: timeZone('UTC') } : this.spelling;
     const dates = [...new Set(cells.texts)].map((text) => parsed(cells, text, () => parseDate(text, rules)));
+    // biome-ignore lint/complexity/useMathMinMax: These are dates, not numbers.
     return dates.reduce((earliest, date) => (date < earliest ? date : earliest));
   }
 

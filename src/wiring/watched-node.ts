@@ -45,7 +45,7 @@ export async function startWatchedNode(config: Config): Promise<WatchedNode> {
     const ended = new AbortController();
     const signal = AbortSignal.any([stopped, ended.signal]);
     try {
-      for (let change = files.nextChange(signal); ; ) {
+      for (let change = files.nextChange(signal); ;) {
         const changedFiles = await Promise.race([change, node.stopped]);
         if (changedFiles === undefined || stopped.aborted) return;
         const loading = load().catch((thrown: unknown) => RingfoldError.from(thrown));

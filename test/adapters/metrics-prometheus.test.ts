@@ -74,7 +74,7 @@ describe('a scrape', () => {
     expect(sampleOf(text, 'wait_seconds_sum')).toBeCloseTo(1021.7, 5);
   });
 
-  it('shows of the process what prom-client knows, when asked to', async () => {
+  it('shows of the process what the library knows, when asked to', async () => {
     const names = async (ofProcess: boolean) =>
       [...parseExposition(await new PrometheusMetrics({ definitions, ofProcess }).text()).keys()].filter(
         (name) => /^(process|nodejs)_/.test(name),

@@ -1,15 +1,15 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { terminalTable } from '../../bench/terminal-table.js';
 
 describe('a table in a terminal', () => {
-  it('fits the width, and loses no character', () => {
+  it('fits the width, and loses no character', async () => {
     const cell = fc
       .array(fc.stringMatching(/^[a-z0-9()[\]]{1,30}$/), { minLength: 1 })
       .map((words) => words.join(' '));
     const row = fc.tuple(cell, cell, cell, cell);
     const charactersOf = (text: string) => [...text.replaceAll(/[\s-]/g, '')].sort().join('');
-    fc.assert(
+    await fc.assert(
       fc.property(
         row,
         fc.array(row, { minLength: 1 }),

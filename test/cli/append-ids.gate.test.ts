@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalJson } from '../../src/lib/json/canonical-json.js';
 import { uuidText } from '../../src/lib/uuid/uuid.js';
@@ -40,8 +40,8 @@ describe('AppendIds', () => {
     );
   });
 
-  it('are distinct for any file', () => {
-    fc.assert(
+  it('are distinct for any file', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.constantFrom('a', 'b', 'c', 'dd'), { maxLength: 200 }), (contents) => {
         const ids = new AppendIds('');
         const derived = contents.map((content) => ids.next(content).appendId);
@@ -85,8 +85,8 @@ describe('canonicalJson', () => {
     expect(canonicalJson({ a: true, b: [1, { c: 'x', d: null }] })).toBe(text);
   });
 
-  it('keeps all of the value', () => {
-    fc.assert(
+  it('keeps all of the value', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(JSON.parse(canonicalJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
       }),

@@ -1,5 +1,5 @@
 import type { Client } from '@grpc/grpc-js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { ExchangeStream } from '../../src/client/transport/exchange-stream.js';
@@ -124,9 +124,8 @@ async function run(all: readonly Step[], delays: readonly number[]): Promise<voi
 
 describe('calls over one stream', () => {
   it('end once, by their own answers, and hang nowhere, whenever they are given up and the stream breaks', async () => {
-    await fc.assert(
-      fc.asyncProperty(steps, fc.array(fc.nat({ max: 4 }), { minLength: 1, maxLength: 20 }), run),
-      { numRuns: 60 },
-    );
+    await fc.assert(fc.property(steps, fc.array(fc.nat({ max: 4 }), { minLength: 1, maxLength: 20 }), run), {
+      numRuns: 60,
+    });
   });
 });

@@ -1,5 +1,5 @@
 import { Metadata, status } from '@grpc/grpc-js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ERROR_TRAILER } from '../../src/api/customer-store-service.js';
 import { appendsToSendAgain } from '../../src/client/calls/append-many.js';
@@ -39,37 +39,42 @@ describe('checkpoints inside a step', () => {
   const cursors = fc.array(fc.tuple(partition, cursor)).map((entries) => new Map(entries));
   const events = fc.array(fc.record({ partition, cursor }), { minLength: 1, maxLength: 30 });
 
-  it('are those before it, with the newest cursor of each partition so far, in whatever order they are asked for', () => {
-    fc.assert(
-      fc.property(cursors, events, fc.infiniteStream(fc.nat()), (before, moved, asked) => {
-        const step = {
-          events: moved,
-          checkpoint: encodeCheckpoint({ clusterId, cursors: new Map([[99, Buffer.from('end')]]) }),
-        } as unknown as SubscriptionStep;
-        const text = before.size === 0 ? '' : encodeCheckpoint({ clusterId, cursors: before });
-        const checkpoints = new StepCheckpoints(text, step);
-        for (let round = 0; round < 20; round++) {
-          const at = (asked.next().value as number) % moved.length;
-          const checkpoint = checkpoints.after(at);
-          if (at === moved.length - 1) expect(checkpoint).toBe(step.checkpoint);
-          else {
-            const expected = new Map(before);
-            for (const event of moved.slice(0, at + 1)) expected.set(event.partition, event.cursor);
-            expect(checkpoint).toBe(encodeCheckpoint({ clusterId, cursors: expected }));
-            expect(decodeCheckpoint(checkpoint).clusterId).toBe(clusterId);
+  it('are those before it, with the newest cursor of each partition so far, in whatever order they are asked for', async () => {
+    await fc.assert(
+      fc.property(
+        cursors,
+        events,
+        fc.array(fc.nat(), { minLength: 20, maxLength: 20 }),
+        (before, moved, asked) => {
+          const step = {
+            events: moved,
+            checkpoint: encodeCheckpoint({ clusterId, cursors: new Map([[99, Buffer.from('end')]]) }),
+          } as unknown as SubscriptionStep;
+          const text = before.size === 0 ? '' : encodeCheckpoint({ clusterId, cursors: before });
+          const checkpoints = new StepCheckpoints(text, step);
+          for (const number of asked) {
+            const at = number % moved.length;
+            const checkpoint = checkpoints.after(at);
+            if (at === moved.length - 1) expect(checkpoint).toBe(step.checkpoint);
+            else {
+              const expected = new Map(before);
+              for (const event of moved.slice(0, at + 1)) expected.set(event.partition, event.cursor);
+              expect(checkpoint).toBe(encodeCheckpoint({ clusterId, cursors: expected }));
+              expect(decodeCheckpoint(checkpoint).clusterId).toBe(clusterId);
+            }
           }
-        }
-      }),
+        },
+      ),
     );
   });
 });
 
 describe('batches', () => {
-  it('hold all items in order, within the bounds of a request, and are as few as that allows', () => {
+  it('hold all items in order, within the bounds of a request, and are as few as that allows', async () => {
     const sizes = fc.array(fc.oneof(fc.nat(100), fc.integer({ min: 0, max: LIMITS.requestBytesMax - 10 })), {
       maxLength: 60,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, (sizesBytes) => {
         const items = sizesBytes.map((size, at) => ({ at, customerId: 'a', encoded: Buffer.alloc(size) }));
         const batches = [...batchesOf(items)];
@@ -96,12 +101,12 @@ describe('batches', () => {
 });
 
 describe('appends to send again', () => {
-  it('never come after one of the same customer that has succeeded', () => {
+  it('never come after one of the same customer that has succeeded', async () => {
     const item = fc.record({
       customerId: fc.constantFrom('a', 'b', 'c'),
       outcome: fc.constantFrom('ok', 'busy', 'conflict'),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(item), (plan) => {
         const items = plan.map(({ customerId }, at) => ({ at, customerId, encoded: Buffer.alloc(0) }));
         const results = plan.map(({ outcome }) => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { appendRequest } from '../../src/client/calls/append-request.js';
 import { getRequest } from '../../src/client/calls/lookup-request.js';
@@ -93,9 +93,9 @@ describe('values in requests of the client', () => {
   const textOf = (data: unknown) =>
     Buffer.from(requestOf({ type: 'noted', data }).events[0]!.data).toString();
 
-  it('are sent as JSON.stringify writes them where JSON can hold them', () => {
+  it('are sent as JSON.stringify writes them where JSON can hold them', async () => {
     const json = fc.jsonValue({ maxDepth: 4 });
-    fc.assert(fc.property(json, (value) => void expect(textOf(value)).toBe(JSON.stringify(value))));
+    await fc.assert(fc.property(json, (value) => void expect(textOf(value)).toBe(JSON.stringify(value))));
     expect(textOf({ a: undefined, b: null, c: 'C:\\udaten 🎉' })).toBe('{"b":null,"c":"C:\\\\udaten 🎉"}');
   });
 });

@@ -26,7 +26,7 @@ async function connected(): Promise<{ node: Socket; responses: ResponseStream<st
 }
 
 const busyFor = (busyMs: number) => {
-  for (const untilMs = performance.now() + busyMs; performance.now() < untilMs; );
+  for (const untilMs = performance.now() + busyMs; performance.now() < untilMs;);
 };
 
 it('a node that has spoken while this process was busy is not silent', async () => {

@@ -1,11 +1,12 @@
-import { context, propagation, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api';
+import { context, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api';
+import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
 import {
   InMemorySpanExporter,
-  NodeTracerProvider,
   NoopSpanProcessor,
   type ReadableSpan,
   SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-node';
+  TracerProvider,
+} from '@opentelemetry/sdk-trace';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { EXCHANGE } from '../../src/api/exchange.js';
 import { type Client, connect, connectAdmin, RingfoldError } from '../../src/client/index.js';
@@ -22,7 +23,7 @@ const GAME = { aggregate: 'game' };
 const TAGGED = { type: 'tagged', data: { tag: 'secret' } };
 
 const exporter = new InMemorySpanExporter();
-const provider = new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] });
+const provider = new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] });
 const log = new SlowLog();
 let node: RunningNode;
 let client: Client;
@@ -41,19 +42,20 @@ function inSpan(calls: () => unknown): Promise<string> {
 
 beforeAll(async () => {
   const game = slowGame(() => {
-    for (const untilMs = performance.now() + SLOW_MS + 1; performance.now() < untilMs; );
+    for (const untilMs = performance.now() + SLOW_MS + 1; performance.now() < untilMs;);
   });
   node = await startRealNode({ partitions: 2, logger: log, slowMs: SLOW_MS, aggregates: [game] });
   client = connect(node.address);
   // The client is already in use when the SDK is registered.
   for (const id of ['ada', 'bob']) await client.append(id, { type: 'played', data: {} }, GAME);
-  provider.register();
+  trace.setGlobalTracerProvider(provider);
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
 });
 
 beforeEach(() => exporter.reset());
 
 afterAll(async () => {
-  for (const api of [trace, context, propagation]) api.disable();
+  for (const api of [trace, context]) api.disable();
   await provider.shutdown();
   await client.close();
   await node.stop();
@@ -182,12 +184,12 @@ it.each(['onStart', 'onEnd'])("keeps a call's outcome if a span processor throws
   const fail = () => {
     throw new Error('broken processor');
   };
-  const register = (next: NodeTracerProvider) => {
+  const register = (next: TracerProvider) => {
     trace.disable();
     trace.setGlobalTracerProvider(next);
   };
   register(
-    new NodeTracerProvider({ spanProcessors: [Object.assign(new NoopSpanProcessor(), { [hook]: fail })] }),
+    new TracerProvider({ spanProcessors: [Object.assign(new NoopSpanProcessor(), { [hook]: fail })] }),
   );
   onTestFinished(() => register(provider));
   await client.append(hook, TAGGED);

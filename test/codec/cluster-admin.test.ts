@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../../src/api/control-calls.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
@@ -60,8 +60,8 @@ describe.each([
   (name, requests, responses) => {
     const method = service[name] as unknown as AnyMethod;
 
-    it('gets requests and responses from the wire as they were', () => {
-      fc.assert(
+    it('gets requests and responses from the wire as they were', async () => {
+      await fc.assert(
         fc.property(requests, responses, (request, response) => {
           expect(method.requestDeserialize(method.requestSerialize(request))).toEqual(request);
           expect(method.responseDeserialize(method.responseSerialize(response))).toEqual(response);
@@ -69,8 +69,8 @@ describe.each([
       );
     });
 
-    it('makes an error, and no exception, of whatever arrives instead', () => {
-      fc.assert(
+    it('makes an error, and no exception, of whatever arrives instead', async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
           const decoded = method.requestDeserialize(Buffer.from(bytes));
           if (decoded instanceof RingfoldError) expect(decoded.code).toBe('INVALID_ARGUMENT');

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type * as domain from '../../src/core/cluster-admin.js';
 
 /** Whatever a cluster may look like: for codecs. */

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { decodeLogEntry, encodeLogEntry } from '../../src/codec/log-entry.js';
@@ -99,8 +99,8 @@ const frame: fc.Arbitrary<PeerFrame<EncodedPayload>> = fc.record({
 const payloadOf = (_: number, encoded: Uint8Array) => ({ encoded: Buffer.from(encoded) });
 
 describe('frames between nodes', () => {
-  it('come out as they went in', () => {
-    fc.assert(
+  it('come out as they went in', async () => {
+    await fc.assert(
       fc.property(frame, (given) => {
         const heartbeats = given.messages.filter(({ message }) => message.kind === 'heartbeat');
         const responses = given.messages.filter(({ message }) => message.kind === 'heartbeat_response');
@@ -111,8 +111,8 @@ describe('frames between nodes', () => {
     );
   });
 
-  it('that are garbage, or of kinds that nobody knows, are refused by an error and nothing else', () => {
-    fc.assert(
+  it('that are garbage, or of kinds that nobody knows, are refused by an error and nothing else', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (garbage) => {
         try {
           decodePeerFrame(garbage, payloadOf);
@@ -160,8 +160,8 @@ describe('frames between nodes', () => {
     }
   });
 
-  it('that are cut off anywhere are refused, or are whole without what was lost', () => {
-    fc.assert(
+  it('that are cut off anywhere are refused, or are whole without what was lost', async () => {
+    await fc.assert(
       fc.property(frame, fc.double({ min: 0, max: 0.999, noNaN: true }), (given, share) => {
         const encoded = encodePeerFrame(given);
         try {
@@ -260,8 +260,8 @@ const logEntry: fc.Arbitrary<LogEntry> = fc.oneof(
 );
 
 describe('entries of a log', () => {
-  it('come out as they went in', () => {
-    fc.assert(
+  it('come out as they went in', async () => {
+    await fc.assert(
       fc.property(logEntry, (given) => {
         expect(decodeLogEntry(encodeLogEntry(given))).toEqual(given);
       }),
@@ -285,8 +285,8 @@ describe('entries of a log', () => {
     }
   });
 
-  it('that are garbage are refused by an error and nothing else', () => {
-    fc.assert(
+  it('that are garbage are refused by an error and nothing else', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (garbage) => {
         try {
           decodeLogEntry(garbage);

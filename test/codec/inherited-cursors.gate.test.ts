@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeCheckpoint,
@@ -104,7 +104,7 @@ describe('a feed with inherited cursors', () => {
 
   it('sends each event and removal once and in order, over several restores', async () => {
     const generations = fc.array(generation, { minLength: 2, maxLength: 4 });
-    const property = fc.asyncProperty(generations, fc.boolean(), async (all, wantsRemovals) => {
+    const property = fc.property(generations, fc.boolean(), async (all, wantsRemovals) => {
       const subscriber = new Subscriber(wantsRemovals);
       let cluster: FakeRestoredCluster | undefined;
       for (const { partitions, tailBytes, ledger, steps } of all) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 import { describe, expect, it } from 'vitest';
 import { MessageWriter } from '../../src/codec/message-writer.js';
@@ -56,8 +56,8 @@ const byProtobufjs = (fields: readonly Field[]) =>
   write(protobuf.Writer.create() as unknown as FieldSink, fields).finish();
 
 describe('a message', () => {
-  it('has the bytes that protobufjs would write, whatever it is made of', () => {
-    fc.assert(
+  it('has the bytes that protobufjs would write, whatever it is made of', async () => {
+    await fc.assert(
       fc.property(message, (whole) => {
         const actual = write(MessageWriter.create(), [whole]).finish();
         expect(Buffer.compare(actual, byProtobufjs([whole]))).toBe(0);

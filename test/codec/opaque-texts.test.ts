@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeCheckpoint,
@@ -32,8 +32,8 @@ const checkpoints = fc.record({
 });
 
 describe('cursors', () => {
-  it('come back as they were', () => {
-    fc.assert(
+  it('come back as they were', async () => {
+    await fc.assert(
       fc.property(cursors, (cursor) => {
         expect(decodeCursor(encodeCursor(cursor))).toEqual(cursor);
       }),
@@ -48,8 +48,8 @@ describe('cursors', () => {
 });
 
 describe('checkpoints', () => {
-  it('come back as they were, whatever order their partitions were put in', () => {
-    fc.assert(
+  it('come back as they were, whatever order their partitions were put in', async () => {
+    await fc.assert(
       fc.property(checkpoints, (checkpoint) => {
         const text = encodeCheckpoint(checkpoint);
         const decoded = decodeCheckpoint(text);
@@ -95,9 +95,9 @@ describe('session tokens', () => {
     }
   });
 
-  it('come back as they were', () => {
+  it('come back as they were', async () => {
     const tokens = fc.record({ clusterId: fc.uuid(), partition: fc.nat(4095), generation: fc.nat(), index });
-    fc.assert(
+    await fc.assert(
       fc.property(tokens, (token) => {
         expect(decodeSessionToken(encodeSessionToken(token))).toEqual(token);
       }),

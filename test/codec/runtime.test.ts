@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Reader, Writer } from '../../src/codec/protobuf-runtime.js';
 
@@ -9,8 +9,8 @@ function readerOf(write: (writer: ReturnType<typeof Writer.create>) => unknown) 
 }
 
 describe('64-bit integers', () => {
-  it('are exact up to 2^53 - 1', () => {
-    fc.assert(
+  it('are exact up to 2^53 - 1', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.maxSafeInteger(), (natural, integer) => {
         expect(readerOf((writer) => writer.uint64(natural)).uint64()).toBe(natural);
         expect(readerOf((writer) => writer.int64(integer)).int64()).toBe(integer);
@@ -36,8 +36,8 @@ describe('64-bit integers', () => {
 });
 
 describe('strings', () => {
-  it('come back as they were, replacement characters too', () => {
-    fc.assert(
+  it('come back as they were, replacement characters too', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         expect(readerOf((writer) => writer.string(`${text}\ufffd`)).string()).toBe(`${text}\ufffd`);
       }),

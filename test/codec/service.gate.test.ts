@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { CUSTOMER_STORE_SERVICE_NAME } from '../../src/api/data-calls.js';
@@ -237,12 +237,12 @@ describe('requests come back from the wire as they were', () => {
     ['explain', service.explain, explainRequest],
     ['export', service.export, exportRequest],
     ['restore', service.restore, fc.array(history, { maxLength: 3 })],
-  ] as const)('%s', (_name, method, requests) => {
+  ] as const)('%s', async (_name, method, requests) => {
     const { requestSerialize, requestDeserialize } = method as {
       requestSerialize: (request: unknown) => Buffer;
       requestDeserialize: (bytes: Buffer) => unknown;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(requests as fc.Arbitrary<unknown>, (request) => {
         expect(requestDeserialize(requestSerialize(request))).toEqual(request);
       }),
@@ -267,12 +267,12 @@ describe('responses come back from the wire as they were', () => {
       ...(['remove', service.remove] as const),
       fc.record({ removedStreams: fc.nat(), removedValues: fc.nat(), sessionToken }),
     ],
-  ] as const)('%s', (_name, method, responses) => {
+  ] as const)('%s', async (_name, method, responses) => {
     const { responseSerialize, responseDeserialize } = method as {
       responseSerialize: (response: unknown) => Buffer;
       responseDeserialize: (bytes: Buffer) => unknown;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(responses as fc.Arbitrary<unknown>, (response) => {
         expect(plain(responseDeserialize(responseSerialize(response)))).toEqual(plain(response));
       }),
@@ -281,9 +281,9 @@ describe('responses come back from the wire as they were', () => {
 });
 
 describe('a batch of encoded requests', () => {
-  it('is the batch of these requests, and has the size that was foretold', () => {
+  it('is the batch of these requests, and has the size that was foretold', async () => {
     const { append, appendBatch, get, batchGet } = CUSTOMER_STORE_SERVICE;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(appendRequest), fc.array(getRequest), (appends, gets) => {
         const encodedAppends = appends.map(append.requestSerialize);
         const batch = appendBatch.requestSerialize(encodedAppends);

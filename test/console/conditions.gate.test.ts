@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { choicesOf } from '../../console/views/segments/choices.js';
@@ -93,7 +93,7 @@ describe("the console's builder", () => {
     ).toEqual(['club.tier text', 'club.joinedAtMs date', 'profile.traits.renews time']);
   });
 
-  it('saves a condition that was written by hand as it was', () => {
+  it('saves a condition that was written by hand as it was', async () => {
     const time = fc.constantFrom(
       'now',
       'now-30d',
@@ -158,7 +158,7 @@ describe("the console's builder", () => {
       { requiredKeys: ['netSales', 'gte'] },
     );
     const conditions = fc.record({ any: fc.tuple(states, sales, events, fc.record({ not: events })) });
-    fc.assert(
+    await fc.assert(
       fc.property(conditions, (condition) => {
         const draft = draftOf(condition, choices);
         expect(conditionOf(draft)).toEqual(condition);

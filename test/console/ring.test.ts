@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   ALL_HASHES,
@@ -132,7 +132,7 @@ describe("a customer's place", () => {
       { start: 15e8, end: 3e9 },
       { start: 1e9, end: 15e8 },
     ]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...'aZ7 ë李🙂'), minLength: 1 }), (id) => {
         const hash = xxHash32(Buffer.from(`\0${id}`));
         const range = ring.ranges.find(({ start, end }) => start <= hash && hash < end);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { eventWords } from '../../console/event-words.js';
 import { MergedStreams } from '../../console/views/person/merged-streams.js';
@@ -22,7 +22,7 @@ it("the console's timeline has the newest events of all streams, also when calls
   const streams = fc.array(fc.array(fc.nat(40), { maxLength: 15 }).map(newestFirst), { maxLength: 4 });
   const counts = fc.array(fc.integer({ min: 1, max: 60 }), { minLength: 1, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(streams, counts, async (streams, counts) => {
+    fc.property(streams, counts, async (streams, counts) => {
       const merged = new MergedStreams(streams.map(readerOf));
       const all = newestFirst(streams.flat());
       const results = await Promise.all(counts.map((count) => merged.newest(count)));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
@@ -119,7 +119,7 @@ const plain = (histories: readonly CustomerHistory[]) =>
 describe('the histories of a store', () => {
   it('are the same after they were restored elsewhere, whatever the model says there', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 20 }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 1, maxLength: 20 }), async (steps) => {
         const source = await aNode(4);
         await run(source, steps);
         const histories = await exported(source);

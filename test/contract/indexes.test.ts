@@ -220,7 +220,7 @@ describe('an index', () => {
     );
     for (const isDescending of [false, true]) {
       const found: string[] = [];
-      for (let pageToken = ''; ; ) {
+      for (let pageToken = ''; ;) {
         const page = await node.queries.find(
           { ...all, index: 'by-tag', keys: { equals: 'vip' }, limit: 7, pageToken, isDescending },
           anyCall,

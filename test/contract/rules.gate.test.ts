@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { Calls } from '../../src/api/calls.js';
 import type { AppendRequest, ProposedEvent } from '../../src/core/customer-store.js';
@@ -303,7 +303,7 @@ describe('checkAppends', () => {
     const { store, fate } = await open({ model });
     const seen = new Set<unknown>();
     let count = 0;
-    const property = fc.asyncProperty(appends, appends, async (first, second) => {
+    const property = fc.property(appends, appends, async (first, second) => {
       const customerId = `customer-${count++}`;
       for (const round of [first, second, first]) {
         const appends = round.map(([id, events]) =>

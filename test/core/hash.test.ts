@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { customerHash, HASH_SPACE_SIZE, xxHash32 } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
@@ -25,8 +25,8 @@ describe('xxHash32', () => {
 });
 
 describe('the hash of a customer', () => {
-  it('is that of space, zero byte and id in UTF-8', () => {
-    fc.assert(
+  it('is that of space, zero byte and id in UTF-8', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: 'grapheme', maxLength: 40 }),
         fc.string({ unit: 'grapheme' }),
@@ -44,8 +44,8 @@ describe('the hash of a customer', () => {
 });
 
 describe('key ranges', () => {
-  it('cover the hash space without gap or overlap, whatever their number', () => {
-    fc.assert(
+  it('cover the hash space without gap or overlap, whatever their number', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 4096 }), (count) => {
         const ranges = equalKeyRanges(count);
         expect(ranges).toHaveLength(count);
@@ -56,8 +56,8 @@ describe('key ranges', () => {
     );
   });
 
-  it('are found by hash as a linear search would', () => {
-    fc.assert(
+  it('are found by hash as a linear search would', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 100 }), fc.nat(HASH_SPACE_SIZE - 1), (count, hash) => {
         const ranges = equalKeyRanges(count);
         const slow = ranges.findIndex(({ start, end }) => hash >= start && hash < end);

@@ -1,13 +1,13 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 
-it('finds the partition of each hash, however often partitions were split', () => {
+it('finds the partition of each hash, however often partitions were split', async () => {
   const cut = fc.record({ partition: fc.nat(), at: fc.double({ min: 0, max: 1, noNaN: true }) });
   const hash = fc.integer({ min: 0, max: HASH_SPACE_SIZE - 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 5 }),
       fc.array(cut, { maxLength: 12 }),
@@ -43,8 +43,8 @@ it('leaves out what is about to be split off', () => {
   expect(map.split({ partition: 0, child: 2, atHash: 5 }).numberOf(5)).toBe(2);
 });
 
-it('knows the descendants of each partition', () => {
-  fc.assert(
+it('knows the descendants of each partition', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 4 }), fc.array(fc.nat(), { maxLength: 12 }), (count, picks) => {
       let map = new PartitionMap(equalKeyRanges(count));
       const ancestors = map.inOrder.map((number) => [number]);

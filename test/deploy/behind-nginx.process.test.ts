@@ -133,7 +133,7 @@ describe.skipIf(NGINX_PATH === undefined)('a feed of 512 partitions behind nginx
     const ids = Array.from({ length: 12 }, (_, at) => `buyer-${at}`);
     await Promise.all([...ids, ...ids].map(tag));
     const seen: string[] = [];
-    for (let lastId = '', isOver = false; !isOver; ) {
+    for (let lastId = '', isOver = false; !isOver;) {
       const path = 'GET /v1/feed?from=beginning&untilCaughtUp&limit=7';
       const response = await openHttp(proxy, path, { ...TRUSTED, headers: { 'last-event-id': lastId } });
       expect(response.statusCode).toBe(200);

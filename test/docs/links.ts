@@ -87,7 +87,7 @@ function linksOf(tree: Tree, page: string): Link[] {
     .flatMap((token) =>
       token.type.startsWith('html_')
         ? [...token.content.matchAll(HTML_TARGET)].map(([, href]) => href!)
-        : (token.attrGet('href') ?? token.attrGet('src') ?? []),
+        : ((token.attrGet('href') ?? token.attrGet('src'))?.toString() ?? []),
     )
     .filter((href) => !HAS_SCHEME.test(href))
     .map((href) => {

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { firstTextField } from '../../src/lib/json/first-text-field.js';
 
 const read = (value: unknown) => firstTextField(Buffer.from(JSON.stringify(value)), 'id');
 
-it('gives the text that parsing gives, unless it has escapes', () => {
+it('gives the text that parsing gives, unless it has escapes', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'ü', '😀', '"', '\\', '\n', '#') });
-  fc.assert(
+  await fc.assert(
     fc.property(text, (id) => {
       expect(read({ id, more: 'x' })).toBe(/["\\\n]/.test(id) ? undefined : id);
     }),

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { expect } from 'vitest';
-import type { JsonTestResults } from 'vitest/reporters';
+import type { JsonTestResults } from 'vitest/node';
 import { WAIT_MS_MAX } from '../support/wait-until.js';
 import type { Mutant } from './mutant.js';
 import { buildMutated } from './mutated-build.js';

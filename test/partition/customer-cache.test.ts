@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { openMemoryStorage } from '../../src/adapters/memory/memory-store.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
@@ -28,7 +28,7 @@ it('two copies of a partition share the cache, and each sees only its own record
   await storage.close();
 });
 
-it('returns each row as it was cached, whatever row it has replaced', () => {
+it('returns each row as it was cached, whatever row it has replaced', async () => {
   const [number, name] = [fc.maxSafeInteger(), fc.string({ unit: fc.constantFrom('a', 'é', '😀') })];
   const stream = fc.record({
     aggregateType: name,
@@ -48,7 +48,7 @@ it('returns each row as it was cached, whatever row it has replaced', () => {
     digest: fc.option(digest, { nil: undefined }),
   });
   const cache = new PackedCache(new ChunkPool(10_000, 1), new CustomerPacking());
-  fc.assert(
+  await fc.assert(
     fc.property(row, (cached) => {
       cache.set(0, 'ada', cached);
       expect(cache.get(0, 'ada')).toEqual(cached);

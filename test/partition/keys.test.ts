@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
 import {
@@ -17,8 +17,8 @@ const revisions = fc.oneof(fc.nat(1000), fc.maxSafeNat());
 const addressOf = (customerId: string) => customerAddress('', customerId, customerHash('', customerId));
 
 describe('row keys', () => {
-  it('of commits say whose they are', () => {
-    fc.assert(
+  it('of commits say whose they are', async () => {
+    await fc.assert(
       fc.property(
         customerIds,
         types,
@@ -35,8 +35,8 @@ describe('row keys', () => {
     );
   });
 
-  it('of commits are in the order of revisions, and inside the ranges that name them', () => {
-    fc.assert(
+  it('of commits are in the order of revisions, and inside the ranges that name them', async () => {
+    await fc.assert(
       fc.property(customerIds, types, revisions, revisions, (customerId, type, a, b) => {
         const keys = new SlotKeys(7);
         const address = addressOf(customerId);
@@ -51,8 +51,8 @@ describe('row keys', () => {
     );
   });
 
-  it('of one stream never lie in the range of another', () => {
-    fc.assert(
+  it('of one stream never lie in the range of another', async () => {
+    await fc.assert(
       fc.property(
         customerIds,
         customerIds,

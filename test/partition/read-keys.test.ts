@@ -47,7 +47,7 @@ it.each([false, true])(
     } as PartitionScope;
     const found: string[] = [];
     let after: KeyPlace | undefined;
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const query = { range: selectKeys({ equals: 'vip' }), after, limit: PAGE, isDescending };
       const page = await readPostings(counting, 1, query);
       found.push(...page.rows.map(({ who }) => Buffer.from(who).toString('utf8', 4)));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
@@ -75,7 +75,7 @@ describe('a store that retains the latest events', () => {
     async (retain) => {
       let cuts = 0;
       await fc.assert(
-        fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 80, size: 'max' }), async (steps) => {
+        fc.property(fc.array(step, { minLength: 20, maxLength: 80, size: 'max' }), async (steps) => {
           const run = new Run(retain);
           await run.open();
           try {

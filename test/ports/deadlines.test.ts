@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Deadlines } from '../../src/ports/deadlines.js';
 import { ManualClock } from '../support/manual-clock.js';
@@ -9,7 +9,7 @@ it('ends each wait with its work or at its deadline, whichever is first', async 
   const durationMs = fc.integer({ min: 1, max: 8 });
   const waits = fc.array(fc.record({ startMs: durationMs, workMs: durationMs, limitMs: durationMs }));
   await fc.assert(
-    fc.asyncProperty(waits, async (all) => {
+    fc.property(waits, async (all) => {
       const clock = new ManualClock();
       const deadlines = new Deadlines(clock);
       const ends: string[] = [];

@@ -226,7 +226,7 @@ export function circularImports(
       .map(({ specifier }) => ({ from: unitOf(path), to: unitOf(targetOf(path, specifier)) })),
   );
   left = left.filter(({ from, to }) => from !== to);
-  for (let before = 0; before !== left.length; ) {
+  for (let before = 0; before !== left.length;) {
     before = left.length;
     // Whoever imports nobody, or is imported by nobody, stands in no circle.
     const importing = new Set(left.map(({ from }) => from));

@@ -1,6 +1,6 @@
 /** Runs before each test file. It seeds all property tests, and the ids of nodes in this process. */
 import { basename } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, expect } from 'vitest';
 import { RUN_SEED, seedIdsFor } from '../support/seeds.js';
 

@@ -10,7 +10,7 @@ const BEHAVIOURS = {
     /^(a+)+$/.test(`${'a'.repeat(64)}b`);
   },
   fills() {
-    for (const list = []; ; ) list.push({ at: list.length });
+    for (const list = []; ;) list.push({ at: list.length });
   },
   // It counts CPU time, so that neither a busy machine nor a frozen one shortens it.
   slow() {

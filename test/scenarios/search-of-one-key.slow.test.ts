@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { JobObserver } from '../../src/partition/jobs.js';
 import { anyCall } from '../support/open-node.js';
@@ -90,7 +90,7 @@ test.each([[['a']], [['a', 'b', 'c']]])(
   'a search of one key finds the same customers as a scan, on the nodes %j',
   async (ids) => {
     const story = fc.array(steps, { minLength: 50, maxLength: 50 });
-    const property = fc.asyncProperty(story, async (story) => {
+    const property = fc.property(story, async (story) => {
       const cluster = new Cluster({ model: MODEL_WITH_EMAIL_INDEX, settings: { partitions: 2 } });
       const nodes = await cluster.start(...ids);
       const known = new Map<string, string>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { decodeCommit, encodeCommit } from '../../src/codec/rows.js';
@@ -284,7 +284,7 @@ describe('rows that no backup has', () => {
     }
     const noise = fc.uint8Array({ minLength: 1, maxLength: 60 });
     await fc.assert(
-      fc.asyncProperty(noise, async (bytes) => void (await refused(bytes))),
+      fc.property(noise, async (bytes) => void (await refused(bytes))),
       { numRuns: 200 },
     );
     await restore.all(rows);

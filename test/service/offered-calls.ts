@@ -1,7 +1,7 @@
 /** Reads from the source which calls of the table each entrance makes. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import * as ast from 'typescript/unstable/ast';
+import * as ast from 'typescript/ast';
 import {
   API,
   type Checker,
@@ -10,7 +10,7 @@ import {
   SymbolFlags,
   type Type,
   type Symbol as TypeScriptSymbol,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import { CALLS, type CallName } from '../../src/api/calls.js';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -24,7 +24,9 @@ export type Entrance = 'http' | 'node' | 'python' | 'commands';
 export function offeredCalls(): Record<Entrance, ReadonlySet<CallName>> {
   const api = new API({ cwd: ROOT });
   try {
-    const graph = new CallGraph(api.updateSnapshot({ openProjects: [PROJECT] }).getProject(PROJECT)!);
+    const graph = new CallGraph(
+      api.createSnapshot({ openProjects: [PROJECT] }).getConfiguredProject(PROJECT)!,
+    );
     return {
       http: graph.callsFrom(['src/server/http/', 'src/wiring/http-ports.ts']),
       node: graph.callsFrom([CLIENT]),
@@ -97,8 +99,10 @@ class CallGraph {
   }
 
   #filesIn(paths: readonly string[]): ast.SourceFile[] {
-    const { rootFiles, program } = this.#project;
-    return rootFiles.filter((file) => isIn(file, paths)).map((file) => program.getSourceFile(file)!);
+    const { parsedCommandLine, program } = this.#project;
+    return parsedCommandLine.fileNames
+      .filter((file) => isIn(file, paths))
+      .map((file) => program.getSourceFile(file)!);
   }
 
   #addName(declaration: ast.Node): void {

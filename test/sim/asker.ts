@@ -97,7 +97,7 @@ export class SimAsker {
     const record = history.question(this.name, of, equals.equals);
     const untilMs = clock.monotonicMs() + timeoutMs;
     const entries: SimEntry[] = [];
-    for (let pageToken = ''; ; ) {
+    for (let pageToken = ''; ;) {
       const page = await this.call({ of, ...equals, limit, pageToken, isDescending }, timeoutMs);
       if (page === undefined && clock.monotonicMs() >= untilMs) return false;
       if (page === undefined) {

@@ -162,7 +162,7 @@ export class SimConsumer {
   }
 
   private async tell(nodeId: string, sessionId: string, finished: FinishedDelivery[]): Promise<void> {
-    for (let left = finished; left.length > 0; ) {
+    for (let left = finished; left.length > 0;) {
       const request = finishEvents.requestSerialize({
         nodeId,
         consumer: 'copies',

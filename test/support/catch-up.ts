@@ -81,7 +81,7 @@ export async function catchUp(
 ): Promise<Sent[]> {
   const sent: Sent[] = [];
   const open = (from: Cursor) => new Feed(scope, model, filter, from, encodeCursor);
-  for (let feed = open(cursor); feed.isBehind; ) {
+  for (let feed = open(cursor); feed.isBehind;) {
     const { removals, events, isEmpty } = await feed.step();
     sent.push(...removals, ...events);
     if (isResumed && !isEmpty) feed = open(decodeCursor(feed.encodedCursor));

@@ -58,7 +58,7 @@ export function provenRecords(image: DiskImage): RecordPlace[] {
   let previous: LogRecord | undefined;
   for (const generation of [mark.generation + 1, mark.generation + 2]) {
     const segment = segmentOf(generation);
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const record = recordAt(image.log[segment], position);
       if (record?.generation !== generation || (previous && isAbandoned(record, previous))) break;
       previous = record;

@@ -142,7 +142,7 @@ export class FakeClusterAdmin implements ClusterAdmin {
     const stop = () => bell.ring();
     signal?.addEventListener('abort', stop);
     try {
-      for (let at = from; signal?.aborted !== true; ) {
+      for (let at = from; signal?.aborted !== true;) {
         bell.reset();
         const item = items[at];
         if (item === undefined) {

@@ -1,15 +1,15 @@
 /** Builds the previous release from the history. `.ci/run` loads this file without Vitest. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
-import { join, relative } from 'node:path';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 /** The previous release. Its clusters roll to this version, and its programs go on working. */
 const COMMIT = '8bf8894cf1de92611889aa477f4f6716631a56c5';
 const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
-/** The commit is built once, and kept for later tests and runs. A build uses this clone's packages, so it stays here. */
+/** The commit is built once, and kept for later tests and runs. */
 const BUILDS = join(REPOSITORY, 'dist-releases');
 /** record-warnings.cjs ignores the warnings of code in a directory of this name. */
 const ROOT_NAME = 'earlier-release';
@@ -37,14 +37,15 @@ async function buildInto(directory: string): Promise<void> {
   try {
     const root = join(unfinished, ROOT_NAME);
     const archive = join(unfinished, 'source.tar');
+    // vitest.config.ts hides the certificates that a registry may need.
+    const env = { NODE_EXTRA_CA_CERTS: process.env.TEST_EXTRA_CA_CERTS, ...process.env };
     await mkdir(root);
     await run('git', ['archive', '--output', archive, COMMIT, '--', ...LEFT_OUT], { cwd: REPOSITORY });
     await run('tar', ['-x', '-f', archive, '-C', root]);
     await rm(archive);
-    await symlink(relative(root, join(REPOSITORY, 'node_modules')), join(root, 'node_modules'));
+    // The release runs with the packages of its own lock file, as it does for its users.
+    await run('npm', ['ci', '--include=dev', '--ignore-scripts', '--prefer-offline'], { cwd: root, env });
     await leaveOutTypes(root);
-    // Except as npm's `prepare`, a build first installs the packages of its own lock file. It must keep this clone's.
-    const env = { ...process.env, npm_lifecycle_event: 'prepare' };
     await run(process.execPath, ['scripts/build.mjs'], { cwd: root, env });
     await rename(unfinished, directory).catch((error: unknown) => {
       // Another process may have built it meanwhile.

@@ -33,7 +33,7 @@ async function recordsOf(path: string): Promise<RecordInFile[]> {
   const content = await readFile(path).catch(() => Buffer.alloc(0));
   const generation = recordAt(content, 0)?.generation;
   const records: RecordInFile[] = [];
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const record = recordAt(content, position);
     if (record === undefined || record.generation !== generation) return records;
     records.push({ path, position, sizeBytes: record.sizeBytes, sequence: record.sequence });

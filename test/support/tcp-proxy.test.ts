@@ -16,7 +16,7 @@ it.each([
 ])('what a proxy holds back %s comes in the order in which it was sent', async (_, delayMs) => {
   const random = Prng.seeded(1);
   const received: Buffer[] = [];
-  const server = createServer((socket) => socket.on('data', (bytes) => received.push(bytes)));
+  const server = createServer((socket) => socket.on('data', (bytes: Buffer) => received.push(bytes)));
   server.listen({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

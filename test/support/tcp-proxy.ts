@@ -117,12 +117,12 @@ export class TcpProxy {
     const delayMs = () => this.delayMs();
     const far = connect({ host, port });
     this.openedCount++;
-    for (const socket of [near, far]) socket.on('data', (bytes) => this.onBytes?.(bytes));
-    far.on('data', (bytes) => {
+    for (const socket of [near, far]) socket.on('data', (bytes: Buffer) => this.onBytes?.(bytes));
+    far.on('data', (bytes: Buffer) => {
       this.receivedBytes += bytes.length;
     });
     // This listener runs before the wire's.
-    near.on('data', (bytes) => {
+    near.on('data', (bytes: Buffer) => {
       this.receivedBytes += bytes.length;
       const { silencing } = this;
       if (silencing === undefined || !bytes.includes(silencing.text)) return;
@@ -205,7 +205,7 @@ class Lane {
   constructor(from: Socket, to: Socket, delayMs: () => number) {
     this.from = from;
     this.to = to;
-    from.on('data', (bytes) => this.pass(bytes, delayMs()));
+    from.on('data', (bytes: Buffer) => this.pass(bytes, delayMs()));
     to.on('drain', () => this.resumeUnlessStalled());
   }
 

@@ -113,7 +113,7 @@ class SegmentFile {
 
   async write(position: number, bytes: Uint8Array): Promise<void> {
     const handle = this.#handle!;
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       done += (await handle.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
     }
     if (SYNCED_WRITES === 0) await handle.datasync();
@@ -121,7 +121,7 @@ class SegmentFile {
 
   writeAtOnce(position: number, bytes: Uint8Array): void {
     const { fd } = this.#handle!;
-    for (let done = 0; done < bytes.length; ) {
+    for (let done = 0; done < bytes.length;) {
       done += writeSync(fd, bytes, done, bytes.length - done, position + done);
     }
     if (SYNCED_WRITES === 0) fdatasyncSync(fd);
@@ -149,7 +149,7 @@ class SegmentFile {
 }
 
 async function writeZeros(handle: FileHandle, start: number, end: number): Promise<void> {
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     at += (await handle.write(ZEROS, 0, Math.min(ZEROS.length, end - at), at)).bytesWritten;
   }
   await handle.datasync();

@@ -1,12 +1,14 @@
-import type { AbstractLevel } from 'abstract-level';
 import { assert } from '../../lib/assert.js';
 import { PackedRows, ROW_HEADER_BYTES } from '../../lib/binary/packed-rows.js';
 import type { StoreError, WriteBatch } from '../../ports/key-value-store.js';
 import type { WriteGate } from './write-gate.js';
 
-export type ChainedBatch = ReturnType<
-  AbstractLevel<Uint8Array | Buffer | string, Uint8Array, Uint8Array>['batch']
->;
+/** The part of abstract-level's chained batch that is used here. */
+export interface ChainedBatch {
+  put(key: Uint8Array, value: Uint8Array): this;
+  del(key: Uint8Array): this;
+  write(options?: { sync: boolean }): Promise<void>;
+}
 
 /** A database of the abstract-level family that takes keys and values as bytes. */
 export interface BatchTarget {

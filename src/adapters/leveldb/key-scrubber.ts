@@ -126,7 +126,7 @@ function partsOf({ internalKey, edit: { record, fragments } }: CopiedKey): Fragm
  */
 function blanked({ offset, bytes: part }: Fragment): Fragment {
   const bytes = Buffer.from(part);
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = Math.min(bytes.length, start + SECTOR_SIZE_BYTES - ((offset + start) % SECTOR_SIZE_BYTES));
     const crcAt = end - CRC_SIZE_BYTES;
     if (crcAt > start) {

@@ -121,7 +121,7 @@ export function writeChange(change: EntryChange, target: Buffer, start: number):
 /** Decodes a record's appends and releases. The entries' payloads are views of `bytes`. */
 export function readChanges(bytes: Buffer): EntryChange[] {
   const changes: EntryChange[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const slot = bytes.readUInt32LE(at + 1);
     const index = bytes.readDoubleLE(at + 5);
     if (bytes[at] === RELEASE) {

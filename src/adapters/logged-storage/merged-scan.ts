@@ -41,7 +41,7 @@ export class MergedScan implements RowScan {
   async next(rowsMax: number): Promise<Row[]> {
     const rows: Row[] = [];
     const wanted = Math.min(rowsMax, this.#rowsLeft);
-    for (let sizeBytes = 0; rows.length < wanted && sizeBytes < PAGE_SIZE_BYTES_MAX; ) {
+    for (let sizeBytes = 0; rows.length < wanted && sizeBytes < PAGE_SIZE_BYTES_MAX;) {
       if (this.#inPage === this.#page.length && !this.#isStoreRead) await this.#readPage(wanted);
       const stored = this.#page[this.#inPage];
       const waiting = this.#firstWaiting(stored?.key);

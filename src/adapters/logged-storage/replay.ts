@@ -113,7 +113,7 @@ export function recordsIn(bytes: Buffer, logId: number): LogRecord[] {
   const id = Buffer.allocUnsafe(4);
   id.writeUInt32LE(logId);
   const records: LogRecord[] = [];
-  for (let at = bytes.indexOf(id); at !== -1; ) {
+  for (let at = bytes.indexOf(id); at !== -1;) {
     const record = recordAt(bytes, at - LOG_ID_OFFSET);
     if (record !== undefined) records.push(record);
     at = bytes.indexOf(id, at + (record?.sizeBytes ?? 1));
@@ -130,7 +130,7 @@ export function tableOf(records: readonly LogRecord[]): RowTable {
 /** Returns the records of a generation, from the segment's start to the first that is broken or stale. */
 function chainOf(segment: Buffer, logId: number, generation: number): LogRecord[] {
   const records: LogRecord[] = [];
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const record = recordAt(segment, position);
     if (record?.logId !== logId || record.generation !== generation) return records;
     if (records.length > 0 && record.sequence !== records.at(-1)!.sequence + 1) return records;

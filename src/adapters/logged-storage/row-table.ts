@@ -78,7 +78,7 @@ export class RowTable {
     const bytes = this.#bytes;
     bytes.set(rows, this.sizeBytes);
     const firstRow = this.rowCount;
-    for (let at = this.sizeBytes; at < end; ) {
+    for (let at = this.sizeBytes; at < end;) {
       const keyStart = at + ROW_HEADER_BYTES;
       const keyEnd = keyStart + keySizeAt(bytes, at);
       const valueSize = valueSizeAt(bytes, at);
@@ -114,7 +114,7 @@ export class RowTable {
   *latestRows(): Generator<number[]> {
     this.#sortNewRows();
     for (const run of this.#runs) {
-      for (let at = 0; at < run.length; ) {
+      for (let at = 0; at < run.length;) {
         const rows: number[] = [];
         for (; at < run.length && rows.length < PREFETCHED_ROWS; at++)
           if (!this.#isReplaced(run[at]!, this.rowCount)) rows.push(run[at]!);
@@ -258,7 +258,7 @@ export class RowTable {
     const words = this.#words;
     const merged = new Uint32Array(one.length + other.length);
     let count = 0;
-    for (let inOne = 0, inOther = 0; inOne < one.length || inOther < other.length; ) {
+    for (let inOne = 0, inOther = 0; inOne < one.length || inOther < other.length;) {
       const isOneNext =
         inOther === other.length ||
         (inOne < one.length &&

@@ -35,7 +35,7 @@ export class Timeouts implements CallTimer {
     const waitingMsMax = cpuMsMax * WAITING_FACTOR;
     let timeoutMs = Math.min(this.#firstAttemptMs, cpuMsMax);
     let leastBytes = Number.POSITIVE_INFINITY;
-    for (let longestAttempts = 0; longestAttempts < 2; ) {
+    for (let longestAttempts = 0; longestAttempts < 2;) {
       leastBytes = Math.min(leastBytes, heapBytes());
       const usedMs = cpuStopwatch();
       const result = runInterruptibly(work, timedEntrance(timeoutMs));

@@ -242,7 +242,7 @@ export class GrpcAdminClient implements AdminClient {
   ): AsyncGenerator<Item, void, undefined> {
     const { connection, deadlineMs } = this;
     const breaks = new StreamBreaks(connection, bounds);
-    for (let hasBegun = false; ; ) {
+    for (let hasBegun = false; ;) {
       try {
         const items = connection.serverStream(method, encoded, bounds);
         for await (const item of unlessSilent(items, connection.address, () => deadlineMs)) {

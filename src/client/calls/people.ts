@@ -285,7 +285,7 @@ export class PeopleClient implements Persons, IdentifierControl {
   ): AsyncGenerator<Response, void, undefined> {
     const { nodes, deadlineMs } = this;
     const breaks = new StreamBreaks(nodes, bounds);
-    for (let hasBegun = false; ; ) {
+    for (let hasBegun = false; ;) {
       const connection = nodes.any();
       try {
         const responses: ResponseStream<Response> = connection.serverStream(method, request, bounds);

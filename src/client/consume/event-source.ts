@@ -66,7 +66,7 @@ export class EventSource {
   /** Takes events until it is aborted or the node leaves the cluster. @throws if the consumer is refused */
   async run(signal: AbortSignal): Promise<void> {
     const { nodes, nodeId, onDeliveries } = this.options;
-    for (let failures = 0; !signal.aborted && nodes.followNodes().includes(nodeId); ) {
+    for (let failures = 0; !signal.aborted && nodes.followNodes().includes(nodeId);) {
       const plain = this.takePlain();
       const doneIds = plain.map(({ delivery }) => delivery.id);
       try {

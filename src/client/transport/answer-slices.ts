@@ -67,7 +67,7 @@ export class AnswerSlices {
   }
 
   private run(size: number): void {
-    for (let left = size; left > 0 && this.waiting > 0; ) left -= this.handleNext(left);
+    for (let left = size; left > 0 && this.waiting > 0;) left -= this.handleNext(left);
     this.onSlice();
     if (this.waiting === 0) this.size = this.sizeMin;
     if (this.isDue || this.waiting === 0) return;

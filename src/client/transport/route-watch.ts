@@ -64,7 +64,7 @@ export class RouteWatch {
     const { next, pauses, onUpdate, onFailure, onSilence } = this.options;
     const { watchRoutes } = CUSTOMER_STORE_SERVICE;
     const request = watchRoutes.requestSerialize({ sendsClusterId: true });
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       pauses.throwIfEnded(bounds);
       const connection = next(failures > 0 ? this.connection : undefined);
       this.connection = connection;

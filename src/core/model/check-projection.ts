@@ -153,7 +153,7 @@ function checkMerge(projection: DefinedProjection<unknown>, { key, events }: Cou
 /** Shrinks the example: drops events one by one for as long as the fault still shows. */
 function mergeFault(projection: DefinedProjection<unknown>, key: Key, found: Division): RingfoldError {
   let division = found;
-  for (let at = 0; at < division.length; ) {
+  for (let at = 0; at < division.length;) {
     const fewer = division.toSpliced(at, 1);
     if (faultOf(projection, key, fewer) === undefined) at++;
     else [division, at] = [fewer, 0];

@@ -1,11 +1,6 @@
 /** A value that can be written as JSON and read back unchanged. */
 export type JsonValue =
-  | null
-  | boolean
-  | number
-  | string
-  | readonly JsonValue[]
-  | { readonly [field: string]: JsonValue };
+  null | boolean | number | string | readonly JsonValue[] | { readonly [field: string]: JsonValue };
 
 /**
  * Recursive walks of JSON, ours and the engine's, must not exhaust the stack.

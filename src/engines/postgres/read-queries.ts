@@ -169,7 +169,7 @@ function pageOf(
   const rows: Row[] = [];
   const bytes = packed as Buffer | null;
   let sizeBytes = 0;
-  for (let at = 0; bytes !== null && at < bytes.length; ) {
+  for (let at = 0; bytes !== null && at < bytes.length;) {
     const keyEnd = at + 4 + bytes.readUInt32BE(at);
     const key = keyInSlot(bytes.subarray(at + 4, keyEnd), slot);
     at = keyEnd + 4 + bytes.readUInt32BE(keyEnd);

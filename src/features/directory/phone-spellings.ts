@@ -46,7 +46,7 @@ async function countryCodesIn(
   context: CallContext,
 ): Promise<string[]> {
   const codes: string[] = [];
-  for (let from: string | undefined = '+1'; from !== undefined; ) {
+  for (let from: string | undefined = '+1'; from !== undefined;) {
     const request = { index: index.name, limit: 1, pageToken: '', isDescending: false };
     const { customers } = await calls.find({ ...request, keys: { prefix: '+', from } }, context);
     const key = String(customers[0]?.key);

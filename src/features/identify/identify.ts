@@ -108,7 +108,7 @@ export async function attemptIdentify(
 
 /** The loop ends, because no fact is asked for twice, except the holder after the only try to create a customer. */
 async function followPlan(attempt: Identifying, first: Findings): Promise<AttemptOutcome['end']> {
-  for (let facts = first; ; ) {
+  for (let facts = first; ;) {
     const plan = planIdentify(facts);
     switch (plan.step) {
       case 'answer':

@@ -122,7 +122,7 @@ export async function followLinks(
   isWanted: (half: LinkHalf) => boolean = () => true,
 ): Promise<CustomerIdentity[]> {
   const customers = new Map([[start.customerId, start]]);
-  for (let level = [start]; level.length > 0; ) {
+  for (let level = [start]; level.length > 0;) {
     const halves = level.flatMap(({ links }) => links.filter(isWanted));
     const ids = new Set(halves.map(({ customerId }) => customerId).filter((id) => !customers.has(id)));
     if (customers.size + ids.size > IDENTITY_LIMITS.walkedCustomersMax) throw tooLarge(start);

@@ -397,5 +397,4 @@ export interface UnfitPredicate {
 export type SinglePredicate = Exclude<Predicate, GroupPredicate> | UnfitPredicate;
 
 export type PartialPredicate =
-  | SinglePredicate
-  | { readonly kind: GroupPredicate['kind']; readonly parts: readonly PartialPredicate[] };
+  SinglePredicate | { readonly kind: GroupPredicate['kind']; readonly parts: readonly PartialPredicate[] };

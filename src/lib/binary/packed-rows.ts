@@ -68,7 +68,7 @@ export class PackedRows {
   /** Passes views of each row. The value of a deleted row is undefined. */
   visit(take: (key: Buffer, value: Buffer | undefined) => void): void {
     const { buffer, end } = this;
-    for (let at = this.#start; at < end; ) {
+    for (let at = this.#start; at < end;) {
       const keyEnd = at + ROW_HEADER_BYTES + keySizeAt(buffer, at);
       const valueSize = valueSizeAt(buffer, at);
       const key = buffer.subarray(at + ROW_HEADER_BYTES, keyEnd);

@@ -44,7 +44,7 @@ export function interceptStreams(
   onUnknown: () => void,
 ): void {
   const isReached = onHttp2Server(grpcServer, (server) => {
-    const [toGrpc, other] = server.listeners('stream') as StreamListener[];
+    const [toGrpc, other] = server.listeners('stream') as unknown as StreamListener[];
     if (other === undefined && toGrpc?.name === 'bound _streamHandler' && toGrpc.length === 2)
       server.off('stream', toGrpc).on('stream', wrap(toGrpc));
     else onUnknown();

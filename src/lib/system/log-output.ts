@@ -80,7 +80,7 @@ export class LogOutput {
     // Set this each time, because another process that shares the pipe or terminal can change it.
     this.#setBlocking(false);
     try {
-      for (this.#rest ??= this.#next(); this.#rest !== undefined; ) {
+      for (this.#rest ??= this.#next(); this.#rest !== undefined;) {
         const sizeBytes = writeSync(this.#descriptor, this.#rest);
         this.#rest = sizeBytes < this.#rest.length ? this.#rest.subarray(sizeBytes) : this.#next();
         hasWritten = true;

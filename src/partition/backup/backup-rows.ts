@@ -81,7 +81,7 @@ export function packRows(rows: readonly BackupRow[]): Buffer {
 export function unpackRows(bytes: Uint8Array): BackupRow[] {
   const packed = asBuffer(bytes);
   const rows: BackupRow[] = [];
-  for (let at = 0; at < packed.length; ) {
+  for (let at = 0; at < packed.length;) {
     const kind = KIND_BY_CODE.get(packed[at]!);
     if (kind === undefined) throw new RangeError(`a backup has no rows of kind ${packed[at]}`);
     const keyStart = at + HEADER_BYTES;

@@ -38,13 +38,7 @@ export interface CheckpointsPlanOptions {
 
 /** What becomes of a view whose rows are in the backup. */
 export type ViewFate =
-  | 'restored'
-  | 'redefined'
-  | 'rebuilt'
-  | 'missing'
-  | 'fromEarlier'
-  | 'notTurnedBack'
-  | 'partlyDropped';
+  'restored' | 'redefined' | 'rebuilt' | 'missing' | 'fromEarlier' | 'notTurnedBack' | 'partlyDropped';
 
 /** A consumer that started so shortly before a part's moment may not have reached that partition yet. */
 const STARTING_MS_MAX = 300_000;

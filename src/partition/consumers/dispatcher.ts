@@ -76,7 +76,7 @@ export class Dispatcher {
   addDue(): void {
     const { progress } = this.parts;
     const { scope, consumer } = this.context;
-    for (const nowMs = scope.clock.nowMs(); this.dueAtMs <= nowMs; ) {
+    for (const nowMs = scope.clock.nowMs(); this.dueAtMs <= nowMs;) {
       const { customerId, aggregateType } = progress.tracked.takeDue(nowMs)!;
       this.lanes.add(customerId, { kind: 'due', aggregateType });
       consumer.notifyReady();

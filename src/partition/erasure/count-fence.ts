@@ -49,7 +49,7 @@ export class CountFence {
     readAtIndex: number,
     save: () => Promise<void>,
   ): Promise<boolean> {
-    for (let checkedIndex = readAtIndex; ; ) {
+    for (let checkedIndex = readAtIndex; ;) {
       const removal = [...this.#removals].find(({ customerId }) => concerns(events, customerId));
       if (removal !== undefined) await scope.wait(removal.ended);
       else if (this.#removedUntilIndex <= checkedIndex) break;

@@ -80,7 +80,7 @@ async function* pagesOfHashes(
   hashes: readonly number[],
 ): AsyncIterable<Row[]> {
   const rangeAt = (at: number) => scope.keys.ofHash(kind, hashes[at]!);
-  for (let at = 0; at < hashes.length; ) {
+  for (let at = 0; at < hashes.length;) {
     if (hashes.length >= SHARED_PAGES_HASHES_MIN) {
       const rest = { start: rangeAt(at).start, end: rangeAt(hashes.length - 1).end };
       const rows = await scope.page(rest, { limit: SHARED_PAGE_ROWS });

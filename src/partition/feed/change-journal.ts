@@ -69,7 +69,7 @@ export class Journal {
   hashesBetween(afterIndex: number, throughIndex: number): Uint32Array | undefined {
     if (this.#rows.remote !== undefined) return undefined;
     const hashes: number[] = [];
-    for (let index = afterIndex; index < throughIndex; ) {
+    for (let index = afterIndex; index < throughIndex;) {
       const page = this.#pageAfter(index);
       if (page === undefined || page.afterIndex > index || page.throughIndex <= index) return undefined;
       hashes.push(...page.hashesBetween(index, throughIndex));

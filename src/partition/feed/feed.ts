@@ -341,7 +341,7 @@ export class Feed {
     try {
       // Most of the past may be of no interest: a step that has found too little goes on for a while.
       const eventsMin = this.filter.inBulk ? BULK_EVENTS_MIN : 1;
-      for (let passed = 0; step.events.length < eventsMin && passed < STEP_PASSED_MAX; ) {
+      for (let passed = 0; step.events.length < eventsMin && passed < STEP_PASSED_MAX;) {
         const rows = await reading.next(passed === 0 ? STEP_COMMITS_MAX : PASSED_PAGE_ROWS);
         // A page may be short for reasons of the store; only an empty one is the end.
         if (rows.length === 0) this.endScan(scan);

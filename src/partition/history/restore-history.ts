@@ -92,7 +92,7 @@ export async function restoreHistory(
     removedValues: 0,
     index: 0,
   };
-  for (let at = 0; at < entries.length; ) {
+  for (let at = 0; at < entries.length;) {
     const offered = entries.slice(at, at + LIMITS.restoredAtATimeMax);
     const contexts = offered.map(() => options.context);
     const outcomes = acceptedOutcomes(await options.copy.log.proposeAll(offered, contexts));
@@ -203,7 +203,7 @@ function parsed(json: Uint8Array): unknown {
 function* commitsOf(history: CustomerHistory): Generator<RestoredCommit> {
   const { events, afterAppendId = NO_BYTES, returningAppends = [] } = history;
   const returningById = new Map(returningAppends.map((one) => [latin1Text(one.appendId), one]));
-  for (let start = 0; start < events.length; ) {
+  for (let start = 0; start < events.length;) {
     const first = events[start]!;
     let end = start + 1;
     while (end < events.length && continues(events[end - 1]!, events[end]!)) end++;

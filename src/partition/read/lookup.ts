@@ -277,7 +277,7 @@ export class Lookups {
     progressSoFar: FoldProgress,
   ): Promise<void> {
     try {
-      for (let progress: FoldProgress = progressSoFar; progress !== 'done'; ) {
+      for (let progress: FoldProgress = progressSoFar; progress !== 'done';) {
         if (progress === 'unloaded') progress = await long.fetch();
         if (progress === 'more') await long.fold.slice.next();
         const isMissing: boolean = progress === 'missing';

@@ -105,7 +105,7 @@ export class StreamFold {
     const commits: Commit[] = [];
     this.#commits = commits;
     this.#commitAt = 0;
-    for (let revision = this.nextRevision; revision < endRevision; ) {
+    for (let revision = this.nextRevision; revision < endRevision;) {
       const row = this.#rowAt(revision);
       if (typeof row === 'string') return commits.length === 0 ? row : undefined;
       const commit = decodeCommit(row);

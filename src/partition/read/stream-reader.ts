@@ -156,7 +156,7 @@ export function keyedEvents(
   const { customerId } = address;
   const key = source.keys.commit(address, aggregateType, start);
   const events: RecordedEvent[] = [];
-  for (let sizeBytes = 0; start + events.length <= lastRevision; ) {
+  for (let sizeBytes = 0; start + events.length <= lastRevision;) {
     const firstRevision = start + events.length;
     source.keys.moveCommit(key, firstRevision);
     const row = sizeBytes < BATCH_BYTES_MAX ? source.get(key) : undefined;

@@ -263,7 +263,7 @@ export async function listCustomers(
   const { keys } = scope;
   const all = keys.all('customer');
   const found: Row[] = [];
-  for (let last = after && keys.customer(addressOf(after.who)); found.length <= limit; ) {
+  for (let last = after && keys.customer(addressOf(after.who)); found.length <= limit;) {
     const start = last === undefined ? all.start : Buffer.concat([last, ONE_MORE]);
     const page = await scope.page({ start, end: all.end }, { limit: limit + 1 });
     found.push(...page.filter(isListed));

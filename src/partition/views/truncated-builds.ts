@@ -145,7 +145,7 @@ export async function markPartial(
   scope: PartitionScope,
   lacksEvents: (record: CheckpointRecord) => boolean,
 ): Promise<void> {
-  for (let attempts = 0; attempts < MARK_ATTEMPTS_MAX; ) {
+  for (let attempts = 0; attempts < MARK_ATTEMPTS_MAX;) {
     const record = scope
       .checkpoints()
       .keepers.find((one) => isOwnViewId(one.id) && !isPartial(one) && lacksEvents(one));

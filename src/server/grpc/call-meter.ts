@@ -162,7 +162,7 @@ class CallMeter implements Meter {
 
   private scan(chunk: Buffer): void {
     if (this.missingBytes > 0) this.charge(this.arriving, CHUNK_OVERHEAD_BYTES, SMALL_BYTES);
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.missingBytes > 0) {
         const taken = Math.min(this.missingBytes, chunk.length - at);
         this.missingBytes -= taken;

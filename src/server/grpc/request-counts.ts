@@ -3,7 +3,7 @@
  * hundred once it is decoded, so the size of a message alone does not bound the cost of decoding it. The lists are
  * found in the descriptors, so a new field needs no code here.
  */
-import descriptor from 'protobufjs/ext/descriptor/index.js';
+import descriptor from 'protobufjs/ext/descriptor.js';
 import { FILE_DESCRIPTORS } from '../../codec/file-descriptors.js';
 import { Reader } from '../../codec/protobuf-runtime.js';
 import { checkEventCount } from '../../codec/wire/append.js';

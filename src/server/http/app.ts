@@ -4,9 +4,7 @@
  * rights, masks and the read log apply as they do over gRPC. An operation's body is read only after its sender has been
  * admitted.
  *
- * Fastify routes the requests. It works on Node.js' own streams, which the feed needs for backpressure. Hono is
- * smaller, but its current major version needs Node.js 22, and nodes also run on 20. For the same reason, package.json
- * pins Fastify's dependency `light-my-request`, which nodes never load, to 6.6.
+ * Fastify routes the requests. It works on Node.js' own streams, which the feed needs for backpressure.
  */
 
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';

@@ -55,7 +55,7 @@ export class ExpirySweepJob implements Job {
    * this one. Reads leave expired runs out anyway, so a failure only delays their deletion.
    */
   private async sweep(scope: PartitionScope, projection: Projection): Promise<void> {
-    for (let after: KeyPlace | undefined; ; ) {
+    for (let after: KeyPlace | undefined; ;) {
       const nowMs = scope.clock.nowMs();
       const page = await scope.wait(
         this.queries.runsOf(projection, after, scope.signal).catch(() => undefined),

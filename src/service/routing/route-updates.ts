@@ -43,7 +43,7 @@ export async function* routeUpdates(
   let beat: RouteUpdate = { clusterId: '', version: 0, isComplete: false, nodes: [], partitions: [] };
   let quietMs = 0;
   try {
-    for (let next = nextChange(); ; ) {
+    for (let next = nextChange(); ;) {
       wakeUp.reset();
       const cancel = clock.schedule(COUNT_INTERVAL_MS, () => wakeUp.ring());
       if (!hasChange) await wakeUp.rung();

@@ -33,7 +33,7 @@ export function routedExport(
     }
     // Going by hashes, with the current map at each step, exports every customer once even if partitions split.
     const cursor = after.length === 0 ? undefined : decodeExportCursor(after);
-    for (let hash = cursor === undefined ? 0 : hashReached(cursor, ownership.map); hash < HASH_SPACE_SIZE; ) {
+    for (let hash = cursor === undefined ? 0 : hashReached(cursor, ownership.map); hash < HASH_SPACE_SIZE;) {
       const partition = ownership.map.numberOf(hash);
       const { start, end } = ownership.map.ranges[partition]!;
       const rest = cursor === undefined ? NO_BYTES : encodeExportCursor(partOf(cursor, partition, start));

@@ -114,7 +114,7 @@ export class UnfinishedSalesJob implements Job {
     const byId = new Map(known.map((one) => [`${one.subject} ${one.customerId}`, one]));
     const dueAtMs = scope.clock.monotonicMs() + ROUND_MS / 2;
     const listed: Marked[] = [];
-    for (let after: KeyPlace | undefined; ; ) {
+    for (let after: KeyPlace | undefined; ;) {
       const page = await scope.wait(
         this.#queries.keysOf(marksIndex, scope.range, after, PAGE_ROWS).catch(unlessBeingBuilt),
       );

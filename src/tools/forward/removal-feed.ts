@@ -132,7 +132,7 @@ export class RemovalFeed {
   }
 
   async #keepSaving(ended: AbortSignal): Promise<void> {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = await sleep(SAVE_INTERVAL_MS, false, { signal: ended }).catch(() => true);
       if (performance.now() < this.#saveAtMs || this.#position.checkpoint === '') continue;
       this.#saveAtMs = performance.now() + IDLE_SAVE_INTERVAL_MS;

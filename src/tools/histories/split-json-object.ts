@@ -14,7 +14,7 @@ export function jsonFields(text: string): Map<string, string> | undefined {
   if (!inside.startsWith('{') || !inside.endsWith('}')) return undefined;
   const fields = new Map<string, string>();
   const end = inside.length - 1;
-  for (let at = 1; at < end; ) {
+  for (let at = 1; at < end;) {
     const colon = inside.indexOf(':', endOfString(inside, inside.indexOf('"', at)));
     if (colon === -1) return undefined;
     const next = endOfValue(inside, colon + 1, end);

@@ -48,7 +48,7 @@ export async function* utf8Input(
     }
     let text = '';
     // The decoder does not say where it fails, so it gets one line at a time.
-    for (let start = 0; start < chunk.length; ) {
+    for (let start = 0; start < chunk.length;) {
       const line = chunk.subarray(start, chunk.indexOf(NEWLINE, start) + 1 || chunk.length);
       const decoded = decode(line, true);
       text += decoded;

@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync } from 'node:fs';
 import { lstat, readdir, readlink } from 'node:fs/promises';
-import { Socket, type SocketConnectOpts, type SocketConstructorOpts } from 'node:net';
+import { Socket, type SocketConstructorOpts } from 'node:net';
 
 /**
  * Observes the reader of the pipe that this process writes to. A write succeeds whether or not anybody reads it, but
@@ -35,7 +35,7 @@ export class PipeReader {
   /** Whether the pipe is empty. Takes nothing out of it. */
   async hasTakenAll(): Promise<boolean> {
     // With an empty buffer, a socket fails instead of reading as soon as there is data.
-    const options: SocketConstructorOpts & Pick<SocketConnectOpts, 'onread'> = {
+    const options: SocketConstructorOpts = {
       fd: this.#open(),
       readable: true,
       writable: false,

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer as createHttp2Server } from 'node:http2';
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import {
   type AddressInfo,
   connect as connectTcp,
@@ -265,7 +265,9 @@ describe('links', () => {
     const one = await nodes.start('n1');
     const silent = await serverAddress(createTcpServer());
     const http2 = createHttp2Server();
-    http2.on('stream', (stream) => stream.respond({ ':status': 200, 'content-type': 'application/grpc' }));
+    http2.on('stream', (stream: ServerHttp2Stream) =>
+      stream.respond({ ':status': 200, 'content-type': 'application/grpc' }),
+    );
     const speechless = await serverAddress(http2 as unknown as Server);
     for (const address of [silent, speechless]) {
       one.transport.setPeers(new Map([['n2', address]]));

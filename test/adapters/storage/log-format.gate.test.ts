@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type LogEnd, readLog } from '../../../src/adapters/leveldb/verify/log-format.js';
 import { readLogFile } from '../../../src/adapters/leveldb/verify/read-log-file.js';
@@ -38,8 +38,8 @@ const recordSizes = fc.array(
   { minLength: 1, maxLength: 12 },
 );
 
-test('reads what LevelDB writes, whatever the sizes of the records', () => {
-  fc.assert(
+test('reads what LevelDB writes, whatever the sizes of the records', async () => {
+  await fc.assert(
     fc.property(recordSizes, fc.nat(), (sizes, seed) => {
       const random = seededPrng(seed);
       const records = sizes.map((sizeBytes) => payload(random, sizeBytes));

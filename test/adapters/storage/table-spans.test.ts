@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { spansOf } from '../../../src/adapters/leveldb/table-spans.js';
 import type { LiveTable } from '../../../src/adapters/leveldb/verify/manifest.js';
@@ -34,12 +34,12 @@ test('a long span is divided, so that a close does not wait for all of it', () =
   expect(spans([[0, 1000]], tables).map((span) => span.tables.length)).toEqual([64, 64, 22]);
 });
 
-test('each key of a range and a table is in exactly one span, which names that table', () => {
+test('each key of a range and a table is in exactly one span, which names that table', async () => {
   const pair = fc
     .tuple(fc.nat(300), fc.integer({ min: 1, max: 60 }))
     .map(([at, more]): Pair => [at, at + more]);
   const pairs = (maxLength: number) => fc.array(pair, { maxLength, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(pairs(10), pairs(150), (ranges, tables) => {
       const found = spans(ranges, tables);
       for (let key = 0; key <= 360; key++) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { agreeOnTime } from '../../../src/core/cluster/agree-on-time.js';
 
@@ -40,9 +40,9 @@ it.each<
   expect(verdictOf(others, before)).toEqual({ correctionMs, aheadMs, isFinal });
 });
 
-it('gives every node the time of a majority with right clocks, whatever the others show', () => {
+it('gives every node the time of a majority with right clocks, whatever the others show', async () => {
   const wrong = fc.array(fc.integer({ min: -400 * DAY, max: 400 * DAY }), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(wrong, (wrongMs) => {
       const clocksMs = [...wrongMs, ...wrongMs.map(() => 0), 0];
       for (const [own, ownMs] of clocksMs.entries()) {

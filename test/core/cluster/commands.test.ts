@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyClusterCommand } from '../../../src/core/cluster/apply-command.js';
 import type { ClusterRecord, MemberStatus } from '../../../src/core/cluster/cluster-record.js';
@@ -368,8 +368,8 @@ describe('any commands in any order', () => {
     }),
   );
 
-  it('never throw, are decided alike, do no harm when repeated, and leave an active member', () => {
-    fc.assert(
+  it('never throw, are decided alike, do no harm when repeated, and leave an active member', async () => {
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 40 }), (commands) => {
         let record: ClusterRecord | undefined = clusterAfter(FOUND);
         const removed = new Set<string>();

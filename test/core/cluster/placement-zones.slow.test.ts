@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import { clusterGroupPlacement } from '../../../src/core/cluster/cluster-group-placement.js';
@@ -49,8 +49,8 @@ function bestSpread({ members }: ClusterRecord, count: number): number[] {
 }
 
 describe('placement over zones of any sizes', () => {
-  it('spreads the voters of every partition as evenly as the zones allow', () => {
-    fc.assert(
+  it('spreads the voters of every partition as evenly as the zones allow', async () => {
+    await fc.assert(
       fc.property(clusters, (record) => {
         for (const nodeIds of placed(record)) {
           const { voters } = votersOf(nodeIds, FEATURE_LEVEL);
@@ -62,8 +62,8 @@ describe('placement over zones of any sizes', () => {
     );
   });
 
-  it('lets the cluster record survive the loss of a zone if partitions of three replicas do', () => {
-    fc.assert(
+  it('lets the cluster record survive the loss of a zone if partitions of three replicas do', async () => {
+    await fc.assert(
       fc.property(clusters, (any) => {
         const record = { ...any, replicationFactor: 3 };
         if (bestSpread(record, 3)[2] === 1)
@@ -73,8 +73,8 @@ describe('placement over zones of any sizes', () => {
     );
   });
 
-  it('loads no node with more than 1.25 times the average of the busiest zone', () => {
-    fc.assert(
+  it('loads no node with more than 1.25 times the average of the busiest zone', async () => {
+    await fc.assert(
       fc.property(clusters, (record) => {
         const replicas = placed(record).flat();
         const nodeIds = record.members.map(({ nodeId }) => nodeId);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import type { ClusterRecord, Member } from '../../../src/core/cluster/cluster-record.js';
@@ -54,8 +54,8 @@ const zoneOf = ({ nodeId, zone }: Member) => (zone === '' ? `alone ${nodeId}` : 
 describe('placement of any cluster', () => {
   const runs = { numRuns: times(30, 1000) };
 
-  it('gives each partition as many different active nodes as it should have, and keeps places of dead ones', () => {
-    fc.assert(
+  it('gives each partition as many different active nodes as it should have, and keeps places of dead ones', async () => {
+    await fc.assert(
       fc.property(records, (record) => {
         const active = new Set(activeOf(record).map(({ nodeId }) => nodeId));
         const placement = placed(record);
@@ -74,8 +74,8 @@ describe('placement of any cluster', () => {
     );
   });
 
-  it('burdens no node with more than its bound, neither in replicas nor in partitions to lead', () => {
-    fc.assert(
+  it('burdens no node with more than its bound, neither in replicas nor in partitions to lead', async () => {
+    await fc.assert(
       fc.property(records, (record) => {
         const count = activeOf(record).length;
         const placement = placed(record);
@@ -95,8 +95,8 @@ describe('placement of any cluster', () => {
     );
   });
 
-  it('spreads replicas over zones: no node with room left would spread them better', () => {
-    fc.assert(
+  it('spreads replicas over zones: no node with room left would spread them better', async () => {
+    await fc.assert(
       fc.property(records, (record) => {
         const active = activeOf(record);
         const placement = placed(record);
@@ -117,8 +117,8 @@ describe('placement of any cluster', () => {
     );
   });
 
-  it('is the same in whatever order members come, and whoever else is not active', () => {
-    fc.assert(
+  it('is the same in whatever order members come, and whoever else is not active', async () => {
+    await fc.assert(
       fc.property(records, fc.integer(), (record, seed) => {
         const shuffled = seededPrng(seed).shuffled(record.members);
         expect(placed({ ...record, members: shuffled })).toEqual(placed(record));
@@ -129,10 +129,10 @@ describe('placement of any cluster', () => {
     );
   });
 
-  it("has the ring's own replicas where the ring burdens nobody too much and there are no zones", () => {
+  it("has the ring's own replicas where the ring burdens nobody too much and there are no zones", async () => {
     let compared = 0;
     const plain = fc.record({ seed: fc.nat(), nodes: fc.integer({ min: 1, max: 8 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(plain, ({ seed, nodes }) => {
         const record = grown(seed, nodes, { partitionCount: 256 });
         const ids = record.members.map(({ nodeId }) => nodeId);
@@ -192,13 +192,13 @@ describe('a node that comes or goes', () => {
   it.each([
     { zoneCount: undefined, replicasPerNodeMin: 24 },
     { zoneCount: 3, replicasPerNodeMin: 48 },
-  ])('moves its own share and at most half as much again: %j', ({ zoneCount, replicasPerNodeMin }) => {
+  ])('moves its own share and at most half as much again: %j', async ({ zoneCount, replicasPerNodeMin }) => {
     const clusters = fc.record({
       seed: fc.nat(),
       nodes: fc.integer({ min: 1, max: 50 }),
       replicasPerNode: fc.integer({ min: replicasPerNodeMin, max: 80 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(clusters, ({ seed, nodes, replicasPerNode }) => {
         const partitionCount = Math.ceil((replicasPerNode * (nodes + 1)) / 3);
         const { added, removed } = moveRatios(seed, nodes, { partitionCount, zoneCount });

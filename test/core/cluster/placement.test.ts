@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import { assignOwners } from '../../../src/core/cluster/assign-owners.js';
@@ -168,14 +168,14 @@ describe('the replicas of a partition', () => {
     ]);
   });
 
-  it('stay within bounds that are as tight as can be, whatever is preferred', () => {
+  it('stay within bounds that are as tight as can be, whatever is preferred', async () => {
     const tight = fc.record({
       partitionCount: fc.integer({ min: 1, max: 24 }),
       nodeCount: fc.integer({ min: 1, max: 7 }),
       replicaCount: fc.integer({ min: 1, max: 7 }),
       seed: fc.nat(),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(tight, ({ partitionCount, nodeCount, seed, ...rest }) => {
         const prng = seededPrng(seed);
         const nodes = Array.from({ length: nodeCount }, (_, i) => i);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FoldedEvent } from '../../../src/core/model/aggregate.js';
 import { type EventsBehind, eventsBehind } from '../../../src/core/model/explain-value.js';
@@ -107,9 +107,9 @@ const notesEvent = fc.oneof(
 );
 
 describe('the events behind a value', () => {
-  it('are enough, and each is needed, in the history of any customer of a shop', () => {
+  it('are enough, and each is needed, in the history of any customer of a shop', async () => {
     const span = { from: new Date('2025-01-01'), until: new Date('2026-01-01') };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.maxSafeInteger(),
         fc.integer({ min: 1, max: 60 }),
@@ -130,8 +130,8 @@ describe('the events behind a value', () => {
     );
   });
 
-  it('are so with folds that depend on order, remove, and object to what comes too early', () => {
-    fc.assert(
+  it('are so with folds that depend on order, remove, and object to what comes too early', async () => {
+    await fc.assert(
       fc.property(fc.array(notesEvent, { maxLength: 40 }), fc.nat(), (some, pick) => {
         const events = [{ type: 'opened', data: {} }, ...some].map((event, revision) =>
           recorded({ ...event, revision }),
@@ -143,9 +143,9 @@ describe('the events behind a value', () => {
     );
   });
 
-  it('are so in long histories, where sums are found out without trying each event', () => {
+  it('are so in long histories, where sums are found out without trying each event', async () => {
     const long = fc.array(notesEvent, { minLength: 300, maxLength: 400, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(
         long,
         fc.constantFrom([], ['pages'], ['pages', 'a'], ['recent'], ['draft'], ['total']),

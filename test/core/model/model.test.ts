@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ErrorCode, RingfoldError } from '../../../src/core/errors.js';
 import {
@@ -98,8 +98,8 @@ function foldAll(state: unknown, history: readonly ReturnType<typeof recorded>[]
 describe('the customer model, for any history', () => {
   it.each(customerIndexes)(
     'keys of index $name change with the events that it names, and no others',
-    (index) => {
-      fc.assert(
+    async (index) => {
+      await fc.assert(
         fc.property(anyHistory, (history) => {
           history.reduce((state, event) => {
             const next = customer.fold(state, event);
@@ -112,8 +112,8 @@ describe('the customer model, for any history', () => {
     },
   );
 
-  it('folds on from a stored state as if it had never been stored', () => {
-    fc.assert(
+  it('folds on from a stored state as if it had never been stored', async () => {
+    await fc.assert(
       fc.property(anyHistory, fc.nat(40), (history, at) => {
         const stored = JSON.stringify(foldAll(customer.initial, history.slice(0, at)));
         const resumed = foldAll(JSON.parse(stored), history.slice(at));
@@ -122,8 +122,8 @@ describe('the customer model, for any history', () => {
     );
   });
 
-  it('keeps its state JSON, and never changes one it has given', () => {
-    fc.assert(
+  it('keeps its state JSON, and never changes one it has given', async () => {
+    await fc.assert(
       fc.property(anyHistory, (history) => {
         let state: unknown = customer.initial;
         for (const event of history) {
@@ -138,8 +138,8 @@ describe('the customer model, for any history', () => {
     );
   });
 
-  it('sums what a plain loop sums', () => {
-    fc.assert(
+  it('sums what a plain loop sums', async () => {
+    await fc.assert(
       fc.property(anyHistory, (history) => {
         const { orders, spend, points: balance } = foldAll(customer.initial, history);
         const sums = { placed: 0, usdMinor: 0, points: 0 };
@@ -200,7 +200,7 @@ describe('history that is told in any order', () => {
       events.map((event, revision) => ({ ...event, revision })),
     );
 
-  it('gives the state that it gives in the order in which it happened', () => {
+  it('gives the state that it gives in the order in which it happened', async () => {
     const history = fc
       .array(fact, { minLength: 2, maxLength: 12 })
       .map((events) =>
@@ -209,7 +209,7 @@ describe('history that is told in any order', () => {
     const inTwoOrders = history.chain((events) =>
       fc.tuple(fc.constant(events), fc.shuffledSubarray(events, { minLength: events.length })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(inTwoOrders, ([happened, arrived]) => {
         expect(isDeepStrictEqual(told(arrived), told(happened))).toBe(true);
       }),
@@ -230,8 +230,8 @@ describe('a correction of the customer model', () => {
       events.map(({ type, data }) => recorded({ type, ...customer.check(type, undefined, data) })),
     );
 
-  it('gives an order the sums that it would have had if it had been told right at first', () => {
-    fc.assert(
+  it('gives an order the sums that it would have had if it had been told right at first', async () => {
+    await fc.assert(
       fc.property(told, told, (wrong, right) => {
         const placed = ({ itemCount, amountMinor }: typeof wrong) => ({
           type: 'order-placed',
@@ -250,8 +250,8 @@ describe('a correction of the customer model', () => {
     );
   });
 
-  it('does the same for a payment', () => {
-    fc.assert(
+  it('does the same for a payment', async () => {
+    await fc.assert(
       fc.property(told, told, (wrong, right) => {
         const received = (amountMinor: number) => ({
           type: 'payment-received',
@@ -270,11 +270,11 @@ describe('a correction of the customer model', () => {
 describe('checking whatever comes', () => {
   const anything = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSparseArray: true });
 
-  it('answers with checked data or a RingfoldError of the right kind', () => {
+  it('answers with checked data or a RingfoldError of the right kind', async () => {
     const expected: ErrorCode[] = ['UNKNOWN_EVENT', 'INVALID_EVENT', 'MODEL_OUTDATED'];
     const type = fc.oneof(fc.constantFrom(...customer.eventTypes), fc.string());
     const version = fc.oneof(fc.constant(undefined), fc.integer(), fc.double());
-    fc.assert(
+    await fc.assert(
       fc.property(type, version, anything, (name, number, data) => {
         try {
           expect(customer.check(name, number, data).version).toBe(1);
@@ -287,14 +287,14 @@ describe('checking whatever comes', () => {
     );
   });
 
-  it('never lets through what JSON would change', () => {
+  it('never lets through what JSON would change', async () => {
     const open = defineAggregate({
       type: 'open',
       stateVersion: 1,
       initial: null,
       events: { any: { schema: z.any(), fold: (state) => state } },
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (data) => {
         let checked: unknown;
         try {
@@ -319,13 +319,13 @@ describe('checking whatever comes', () => {
 });
 
 describe('upcasting', () => {
-  it('takes any version through every step to the current one, in checks and in folds alike', () => {
+  it('takes any version through every step to the current one, in checks and in folds alike', async () => {
     const anyChain = fc
       .integer({ min: 1, max: 12 })
       .chain((version) =>
         fc.record({ version: fc.constant(version), from: fc.integer({ min: 1, max: version }) }),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(anyChain, ({ version, from }) => {
         const steps = Array.from({ length: version - 1 }, (_, index) => index + 1);
         const traced = defineAggregate({

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { normalEmail } from '../../../src/core/model/normal-forms.js';
 import { emailSpellings } from '../../../src/lib/network/email-spellings.js';
@@ -37,9 +37,9 @@ it.each([
   expect(emailSpellings(normalEmail(text))).toEqual([text]);
 });
 
-it('changes no normal form', () => {
+it('changes no normal form', async () => {
   const part = fc.constantFrom(...'aZü.。<>@ ß-\u200b\u200d\u00ad\u0308ب①', 'mailto:', 'xn--', '@b.c');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 12 }), (parts) => {
       const normal = normalEmail(parts.join(''));
       expect(normalEmail(normal)).toBe(normal);

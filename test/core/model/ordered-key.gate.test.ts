@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LIMITS } from '../../../src/core/limits.js';
 import { checkKey, decodeKey, encodeKey, selectKeys } from '../../../src/core/model/ordered-key.js';
@@ -54,8 +54,8 @@ function isWithin(bytes: Uint8Array, { start, end }: EncodedKeyRange): boolean {
 }
 
 describe('an encoded key', () => {
-  it('sorts as the key does, whatever follows it', () => {
-    fc.assert(
+  it('sorts as the key does, whatever follows it', async () => {
+    await fc.assert(
       fc.property(key, key, fc.uint8Array(), fc.uint8Array(), (one, other, afterOne, afterOther) => {
         const order = compareKeys(one, other);
         const rows = [
@@ -68,8 +68,8 @@ describe('an encoded key', () => {
     );
   });
 
-  it('is read back from what begins with it', () => {
-    fc.assert(
+  it('is read back from what begins with it', async () => {
+    await fc.assert(
       fc.property(key, fc.uint8Array(), (one, after) => {
         const encoded = encodeKey(one);
         const row = new Uint8Array(Buffer.concat([encoded, after]));
@@ -91,7 +91,7 @@ describe('a selection of keys', () => {
     to: optional(key),
   });
 
-  it('is the range of exactly the keys that are meant, whatever follows them', () => {
+  it('is the range of exactly the keys that are meant, whatever follows them', async () => {
     const one = fc.tuple(selection, key).chain(([selected, other]) =>
       // Keys that the selection names, or that go on where these end, say more than any others.
       fc.record({
@@ -106,7 +106,7 @@ describe('a selection of keys', () => {
         ),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(one, fc.uint8Array({ maxLength: 3 }), ({ selected, key }, after) => {
         const row = Buffer.concat([encodeKey(key), after]);
         expect(isWithin(row, selectKeys(selected))).toBe(isSelected(key, selected));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FoldedEvent } from '../../../src/core/model/aggregate.js';
 import { customer } from '../../../src/core/shop/customer.js';
@@ -85,7 +85,7 @@ function restate(person: readonly Profile[]): void {
   expect(changes().flatMap(({ events }) => events)).toEqual([]);
 }
 
-it('gives the consent of the oracle after each statement, link and unlink', () => {
+it('gives the consent of the oracle after each statement, link and unlink', async () => {
   const anyGrouping = fc.constantFrom([[0, 1, 2]], [[0, 1], [2]], [[0], [2, 1]], [[0], [1], [2]]);
   const anyStep = fc.oneof({ arbitrary: anySaying, weight: 4 }, anyGrouping);
   const property = fc.property(
@@ -129,7 +129,7 @@ it('gives the consent of the oracle after each statement, link and unlink', () =
     { customerAt: 1, source: 'shop', word: 'still no', atMs: 1 },
     { customerAt: 2, source: 'shop', word: 'never asked', atMs: 2 },
   ];
-  fc.assert(property, {
+  await fc.assert(property, {
     numRuns: 600,
     examples: [
       [
@@ -140,7 +140,7 @@ it('gives the consent of the oracle after each statement, link and unlink', () =
   });
 });
 
-it('appends nothing for linked customers whose decisions all have their own, distinct times', () => {
+it('appends nothing for linked customers whose decisions all have their own, distinct times', async () => {
   const anyDecision = fc.record({ customerAt: fc.nat(3), isGiven: fc.boolean() });
   const property = fc.property(fc.array(anyDecision, { minLength: 3, maxLength: 8 }), (decisions) => {
     const person = Array.from({ length: 4 }, () => new Profile());
@@ -153,7 +153,7 @@ it('appends nothing for linked customers whose decisions all have their own, dis
     fc.pre(person.flatMap(({ events }) => events).length === decisions.length);
     expect(dueConsents(person, GIVING).flatMap(({ events }) => events)).toEqual([]);
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 it('keeps a withdrawal in force without another restatement when a linked customer leaves', () => {
@@ -172,7 +172,7 @@ it('keeps a withdrawal in force without another restatement when a linked custom
   expect(isMailed(person.slice(0, 2))).toBe(false);
 });
 
-it('gives no new consent if linked customers leave and nothing is restated', () => {
+it('gives no new consent if linked customers leave and nothing is restated', async () => {
   const property = fc.property(
     fc.array(fc.tuple(anySaying, fc.boolean()), { minLength: 3, maxLength: 10 }),
     (steps) => {
@@ -193,7 +193,7 @@ it('gives no new consent if linked customers leave and nothing is restated', () 
           );
     },
   );
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 it.for([

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FoldedEvent } from '../../../src/core/model/aggregate.js';
 import { customer } from '../../../src/core/shop/customer.js';
@@ -51,10 +51,10 @@ const history = fc
 const fold = (events: readonly FoldedEvent[]) =>
   events.reduce<unknown>((state, event) => customer.fold(state, event), customer.initial);
 
-it('an index that reads only its listed events has the keys of a whole fold', () => {
+it('an index that reads only its listed events has the keys of a whole fold', async () => {
   const indexes = customerIndexes.filter(({ readsListedEventsOnly }) => readsListedEventsOnly);
   expect(indexes.map((index) => index.name)).toEqual(['email', 'email', 'phone', 'tag', 'name']);
-  fc.assert(
+  await fc.assert(
     fc.property(history, (events) => {
       const whole = fold(events);
       for (const { name, eventTypes, keysOf } of indexes) {

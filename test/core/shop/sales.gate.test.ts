@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { customerModel } from '../../../src/core/shop/customer.js';
@@ -102,7 +102,7 @@ function sumsOf(...streams: Stream[]) {
   return { placed: orders.placed, cancelled: orders.cancelled, ...spend.EUR, net };
 }
 
-it('gives the sums of the latest reports, in any order and over any streams', () => {
+it('gives the sums of the latest reports, in any order and over any streams', async () => {
   const minor = fc.integer({ min: 0, max: 4 });
   const state = fc.record({
     asOfDay: fc.integer({ min: 1, max: 30 }),
@@ -138,7 +138,7 @@ it('gives the sums of the latest reports, in any order and over any streams', ()
     });
     expect(sendAll()).toEqual([]);
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 describe('a report', () => {

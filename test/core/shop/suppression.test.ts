@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { eventsToAdd, removalsInForce, suppressionOf } from '../../../src/core/shop/suppression.js';
 
@@ -6,8 +6,8 @@ const facts = fc.array(fc.record({ removedAtMs: fc.integer({ min: 1, max: 6 }), 
   minLength: 1,
 });
 
-it('a removal is in force unless some list has lifted it, in any order of the lists', () => {
-  fc.assert(
+it('a removal is in force unless some list has lifted it, in any order of the lists', async () => {
+  await fc.assert(
     fc.property(fc.array(facts), (lists) => {
       const stream: { type: string; data: object }[] = [];
       for (const list of lists) {

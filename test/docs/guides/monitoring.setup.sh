@@ -1,4 +1,5 @@
 start_node --ephemeral
 RINGFOLD_TOKEN=$(ringfold access grant ops --operate)
 export RINGFOLD_TOKEN
-link_package @opentelemetry/sdk-trace-node
+link_package @opentelemetry/api
+link_package @opentelemetry/sdk-trace

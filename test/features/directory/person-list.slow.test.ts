@@ -38,7 +38,7 @@ describe('the list of persons', () => {
   }
   async function allIds(query: string): Promise<string[]> {
     const ids: string[] = [];
-    for (let token = ''; ; ) {
+    for (let token = ''; ;) {
       const { persons, nextPageToken } = await page(`limit=7&${query}${token}`);
       ids.push(...persons.map(({ id }) => id));
       if (nextPageToken === undefined) return ids;
@@ -231,7 +231,7 @@ describe('a count', () => {
     ]);
     expect(await ask()).toMatchObject({ status: 503, retryable: true });
     release();
-    await expect.poll(ask).toMatchObject({ count: 40, countedAt: expect.any(String) });
+    await expect.poll(() => ask()).toMatchObject({ count: 40, countedAt: expect.any(String) });
     await ask('sort=orders');
     expect(reads).toBe(40);
   });
@@ -240,11 +240,11 @@ describe('a count', () => {
     let held: Promise<void> | undefined;
     let release = () => {};
     const [older, newer] = [await serve(() => held), await serve(() => {})];
-    await expect.poll(older).toMatchObject({ count: 40 });
+    await expect.poll(() => older()).toMatchObject({ count: 40 });
     held = new Promise((resolve) => {
       release = resolve;
     });
-    await expect.poll(newer).toMatchObject({ count: 40 });
+    await expect.poll(() => newer()).toMatchObject({ count: 40 });
     const next = `pageToken=${(await newer('limit=1')).nextPageToken}`;
     expect(await older(next)).toMatchObject({ status: 503, details: { isBeingBuilt: 'true' } });
     release();
@@ -264,7 +264,7 @@ describe('a count', () => {
     // A count that went on would need fewer turns than these requests take.
     for (let times = 0; times < 50; times++) expect(await ask('sort=none')).toMatchObject({ status: 400 });
     expect(reads).toBe(16);
-    await expect.poll(ask).toMatchObject({ count: 40 });
+    await expect.poll(() => ask()).toMatchObject({ count: 40 });
     expect(reads).toBe(40);
   });
 
@@ -277,7 +277,7 @@ describe('a count', () => {
       const failure = failures.get(id);
       if (failures.delete(id)) throw failure;
     });
-    await expect.poll(ask).toMatchObject({ count: 40, countedAt: expect.any(String) });
+    await expect.poll(() => ask()).toMatchObject({ count: 40, countedAt: expect.any(String) });
   });
 
   it('reports any other failure, and begins again with the next request', async () => {
@@ -285,15 +285,17 @@ describe('a count', () => {
     const ask = await serve(
       () => isBroken && Promise.reject(new RingfoldError('INVALID_ARGUMENT', 'broken')),
     );
-    await expect.poll(ask).toMatchObject({ status: 400, detail: 'broken' });
+    await expect.poll(() => ask()).toMatchObject({ status: 400, detail: 'broken' });
     isBroken = false;
-    await expect.poll(ask).toMatchObject({ count: 40 });
+    await expect.poll(() => ask()).toMatchObject({ count: 40 });
   });
 
   it('refuses ids that exceed its memory, before it reads any', async () => {
     let reads = 0;
     const ask = await serve(() => reads++, { personListBytesMax: 39 });
-    await expect.poll(ask).toMatchObject({ status: 413, detail: expect.stringContaining('39 bytes') });
+    await expect
+      .poll(() => ask())
+      .toMatchObject({ status: 413, detail: expect.stringContaining('39 bytes') });
     expect(reads).toBe(0);
   });
 });

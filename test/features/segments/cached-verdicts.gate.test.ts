@@ -1,5 +1,5 @@
 /** The law: a verdict that has outlasted new events is the verdict of a whole evaluation, for as long as it claims. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RecordedEvent } from '../../../src/core/customer-store.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
@@ -28,7 +28,7 @@ const drawnEvents = fc.array(
   { maxLength: 4 },
 );
 
-it('new events keep a verdict only if it is still right', () => {
+it('new events keep a verdict only if it is still right', async () => {
   let keptCount = 0;
   const steps = fc.array(fc.tuple(between(0, 2), drawnEvents), { minLength: 2, maxLength: 4 });
   const law = fc.property(conditions, steps, (parts, drawn) => {
@@ -51,7 +51,7 @@ it('new events keep a verdict only if it is still right', () => {
         expect(evaluate(leaf, factsAt(atMs, {}, seen)).holds).toBe(known.holds);
     }
   });
-  fc.assert(law, { numRuns: 600, seed: 1 });
+  await fc.assert(law, { numRuns: 600, seed: 1 });
   expect(keptCount).toBeGreaterThan(150);
 });
 

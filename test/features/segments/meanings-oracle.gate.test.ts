@@ -1,5 +1,5 @@
 /** Draws a meaning first and a spelling second, so that the oracle parses nothing. It finds changes by stepping the clock. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { evaluate, type Facts } from '../../../src/features/segments/evaluate.js';

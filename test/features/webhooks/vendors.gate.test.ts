@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ORDER_ITEMS_MAX } from '../../../src/core/shop/customer-events.js';
 import { VENDOR_NAMES, VENDORS, type VendorName } from '../../../src/core/shop/vendors.js';
@@ -150,9 +150,9 @@ describe('a delivery', () => {
     ['stripe', 'customer.updated', STRIPE_CUSTOMER],
     ['woocommerce', 'order.updated', WOO_ORDER],
     ['woocommerce', 'customer.updated', WOO_CUSTOMER],
-  ] as const)('of %s under %s throws for no value of a field', ([vendor, topic, object]) => {
+  ] as const)('of %s under %s throws for no value of a field', async ([vendor, topic, object]) => {
     expect(read(vendor, topic, object)).toMatchObject({ kind: 'writes', warnings: [] });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...Object.keys(object)), fc.jsonValue(), (field, value) => {
         read(vendor, topic, { ...object, [field]: value });
       }),

@@ -1,5 +1,5 @@
 import { strictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Semaphore } from '../../../src/lib/async/semaphore.js';
 import { WakeUp } from '../../../src/lib/async/wake-up.js';
@@ -12,14 +12,14 @@ describe('a queue', () => {
     expect([queue.shift(), queue.shift(), queue.shift()]).toEqual([1, 2, undefined]);
   });
 
-  it('behaves as an array does, whatever is done to it', () => {
+  it('behaves as an array does, whatever is done to it', async () => {
     const step = fc.oneof(
       { weight: 10, arbitrary: fc.record({ push: fc.nat() }) },
       { weight: 8, arbitrary: fc.constant('shift' as const) },
       { weight: 1, arbitrary: fc.record({ truncate: fc.nat(700) }) },
       { weight: 1, arbitrary: fc.constant('keep even' as const) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { size: 'max', maxLength: 3000 }), (steps) => {
         const queue = new Queue<number>();
         let oracle: number[] = [];

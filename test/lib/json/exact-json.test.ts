@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkWholeCharacters, InexactJsonError, parseExactJson } from '../../../src/lib/json/exact-json.js';
 
@@ -53,9 +53,9 @@ describe('numbers in JSON', () => {
     expect(parseExactJson(`{"n":${text}}`)).toEqual({ n: Number(text) });
   });
 
-  it('takes whatever JavaScript writes', () => {
+  it('takes whatever JavaScript writes', async () => {
     const value = fc.jsonValue({ maxDepth: 5, depthSize: 'large', noUnicodeString: false } as object);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(value, fc.double({ noNaN: true, noDefaultInfinity: true })),
         fc.nat(3),
@@ -68,9 +68,9 @@ describe('numbers in JSON', () => {
     );
   });
 
-  it('refuses an integer exactly when its digits would change', () => {
+  it('refuses an integer exactly when its digits would change', async () => {
     const anyInteger = fc.bigInt({ min: -(2n ** 69n), max: 2n ** 69n });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           anyInteger,

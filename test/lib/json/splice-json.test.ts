@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { spliceJson } from '../../../src/lib/json/splice-json.js';
 
@@ -20,13 +20,13 @@ function replaced(value: unknown, [field, ...rest]: readonly string[]): unknown 
 }
 
 describe('splicing JSON', () => {
-  it('gives what parsing and replacing gives, at every path', () => {
+  it('gives what parsing and replacing gives, at every path', async () => {
     const property = fc.property(fc.jsonValue({ maxDepth: 3 }), fc.constantFrom(0, 2), (value, indent) => {
       const text = JSON.stringify(value, null, indent);
       for (const path of pathsIn(value))
         expect(JSON.parse(spliceJson(text, path, '"new"'))).toEqual(replaced(JSON.parse(text), path));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it('keeps long numbers, replaces a field that occurs twice, and ignores a path that is not there', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseSizeBytes } from '../../../src/lib/numbers/byte-size.js';
 
@@ -38,8 +38,8 @@ describe('a size', () => {
     ['MB', 1e6],
     ['GB', 1e9],
     ['TB', 1e12],
-  ])('counts %s as %d bytes, in whole numbers exactly', (unit, factor) => {
-    fc.assert(
+  ])('counts %s as %d bytes, in whole numbers exactly', async (unit, factor) => {
+    await fc.assert(
       fc.property(fc.nat(Math.floor(Number.MAX_SAFE_INTEGER / factor)), (count) => {
         expect(parseSizeBytes(`${count}${unit}`)).toBe(count * factor);
         expect(parseSizeBytes(` ${count} ${unit}`)).toBe(count * factor);

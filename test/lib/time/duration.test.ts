@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseDurationMs } from '../../../src/lib/time/duration.js';
 
@@ -28,8 +28,8 @@ describe('a duration', () => {
     ['m', 60_000],
     ['h', 3_600_000],
     ['d', 86_400_000],
-  ])('counts %s as %d milliseconds, in whole numbers exactly', (unit, factor) => {
-    fc.assert(
+  ])('counts %s as %d milliseconds, in whole numbers exactly', async (unit, factor) => {
+    await fc.assert(
       fc.property(fc.nat(Math.floor(Number.MAX_SAFE_INTEGER / factor)), (count) => {
         expect(parseDurationMs(`${count}${unit}`)).toBe(count * factor);
         expect(parseDurationMs(` ${count} ${unit}`)).toBe(count * factor);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MomentError, parseMoment } from '../../../src/lib/time/moment.js';
 import { timeZone } from '../../../src/lib/time/time-zone.js';
@@ -23,7 +23,7 @@ describe('parseMoment', () => {
     expect(iso(text)).toBe('2024-07-09T18:05:00.000Z');
   });
 
-  it('reads the form that programs write like any other form, or refuses both for the same reason', () => {
+  it('reads the form that programs write like any other form, or refuses both for the same reason', async () => {
     const digits = (max: number, length = 2) =>
       fc.integer({ min: 0, max }).map((number) => String(number).padStart(length, '0'));
     const outcomeOf = (text: string) => {
@@ -35,7 +35,7 @@ describe('parseMoment', () => {
     };
     const day = fc.tuple(digits(9999, 4), digits(13), digits(32)).map((parts) => parts.join('-'));
     const time = fc.tuple(digits(25), digits(60), digits(60)).map((parts) => parts.join(':'));
-    fc.assert(
+    await fc.assert(
       fc.property(day, time, fc.constantFrom('', '.000', '.042'), (day, time, fraction) => {
         expect(outcomeOf(`${day}T${time}${fraction}Z`)).toBe(outcomeOf(`${day} ${time}${fraction} UTC`));
       }),
@@ -92,9 +92,9 @@ describe('parseMoment', () => {
     expect(() => parseMoment(text)).toThrow('must be a time like 2026-01-31');
   });
 
-  it('reads what JavaScript writes', () => {
+  it('reads what JavaScript writes', async () => {
     const time = fc.date({ min: new Date('0001-01-01'), noInvalidDate: true });
-    fc.assert(
+    await fc.assert(
       fc.property(time, (date) => {
         expect(parseMoment(date.toISOString())).toEqual(date);
       }),
@@ -141,7 +141,7 @@ describe('parseMoment with a zone', () => {
     expect(() => iso('2011-12-30', 'Pacific/Apia')).toThrow('calendars of Pacific/Apia skipped 2011-12-30');
   });
 
-  it('finds the instant again from what its clocks show, or says that there are two', () => {
+  it('finds the instant again from what its clocks show, or says that there are two', async () => {
     const zone = timeZone('Australia/Lord_Howe')!;
     const clocks = new Intl.DateTimeFormat('sv-SE', {
       timeZone: 'Australia/Lord_Howe',
@@ -149,7 +149,7 @@ describe('parseMoment with a zone', () => {
       timeStyle: 'medium',
     });
     const seconds = fc.integer({ min: Date.UTC(1990, 0) / 1000, max: Date.UTC(2030, 0) / 1000 });
-    fc.assert(
+    await fc.assert(
       fc.property(seconds, (second) => {
         const shown = clocks.format(second * 1000);
         expect(zone.instantsAt(Date.parse(`${shown.replace(' ', 'T')}Z`))).toContain(second * 1000);

@@ -24,7 +24,7 @@ it(`failures hold up the position beyond ${parkedCount} parked events, in sight,
   expect(view).toMatchObject({ parkedCount, waitingCount: 1 });
   expect(view!.events[0]!.message).toMatch(/^no such address \(it holds up other customers/);
   expect(await mail.change('retry')).toBe(parkedCount + 1);
-  for (const seen = new Set<string>(); seen.size <= parkedCount; ) {
+  for (const seen = new Set<string>(); seen.size <= parkedCount;) {
     const again = await mail.take(1);
     for (const delivery of again) seen.add(nameOf(delivery));
     await mail.finish(again, done());

@@ -27,7 +27,7 @@ it('a node with many partitions reads only so far ahead, and a consumer that han
 
   expect(await countReadAhead(consumed, 'hanging')).toBeLessThanOrEqual(READ_AHEAD_MAX);
 
-  for (let handled = 0; handled < CUSTOMERS; ) {
+  for (let handled = 0; handled < CUSTOMERS;) {
     const taken = await consumed.take(1);
     expect(await consumed.finish(taken, done())).toBeUndefined();
     handled += taken.length;
@@ -69,7 +69,7 @@ it('a paused consumer reads on when another makes room, although no new entry wa
 
   const untilEnd = new Promise<void>((resolve) => onTestFinished(() => resolve()));
   consumed.onOperation = (operation) => (operation === 'propose' ? untilEnd : undefined);
-  for (let handled = 0; handled < events; ) {
+  for (let handled = 0; handled < events;) {
     const deliveries = await consumed.take(1);
     await consumed.finish(deliveries, done());
     handled += deliveries.length;

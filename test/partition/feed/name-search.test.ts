@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { nameSearch } from '../../../src/partition/feed/name-search.js';
 
@@ -9,8 +9,8 @@ const text = (maxLength: number) =>
     maxLength,
   });
 
-it('finds exactly the names that the bytes contain, however many there are', () => {
-  fc.assert(
+it('finds exactly the names that the bytes contain, however many there are', async () => {
+  await fc.assert(
     fc.property(fc.array(text(3), { minLength: 1, maxLength: 8 }), text(6), (names, row) => {
       expect(nameSearch(new Set(names))(Buffer.from(row))).toBe(names.some((name) => row.includes(name)));
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import {
   isRemoval,
@@ -32,7 +32,7 @@ const comparable = (entry: TailEntry | undefined) =>
     ? entry
     : { ...entry, row: Buffer.from(entry.row).toString('latin1') };
 
-it('packed entries behave like an array, and rows that were read never change', () => {
+it('packed entries behave like an array, and rows that were read never change', async () => {
   const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
     const packed = new PackedEntries();
     let plain: TailEntry[] = [];
@@ -71,5 +71,5 @@ it('packed entries behave like an array, and rows that were read never change', 
     expect(comparable(packed.lastDropped)).toEqual(comparable(lastDropped));
     for (const [found, expected] of read) expect(comparable(found)).toEqual(comparable(expected));
   });
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { KeyRow } from '../../../src/core/key-pages.js';
 import { comparePlaces } from '../../../src/core/key-pages.js';
@@ -45,7 +45,7 @@ function counting(partitions: readonly (readonly KeyRow[])[], pageRows: number) 
 it('finds the keys that several customers have, in whichever partitions these are', async () => {
   const place = fc.record({ key: fc.nat(12), customer: fc.nat(30) });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(place, { maxLength: 60 }),
       fc.integer({ min: 1, max: 5 }),
       async (places, pageRows) => {

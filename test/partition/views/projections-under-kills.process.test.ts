@@ -210,7 +210,7 @@ class Sales {
 
   /** Until all are acknowledged, each with its id. */
   private async append(items: readonly AppendItem[]): Promise<void> {
-    for (let left = items; left.length > 0; ) {
+    for (let left = items; left.length > 0;) {
       const outcomes = await this.client.appendMany(left, { deadlineMs: PATIENCE_MS });
       for (const outcome of outcomes) if (!outcome.ok && !outcome.error.retryable) throw outcome.error;
       left = left.filter((_, at) => !outcomes[at]!.ok);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { CheckedStorage } from '../../../src/adapters/checked-storage.js';
 import { MemoryStore } from '../../../src/adapters/memory/memory-store.js';
@@ -361,7 +361,7 @@ async function replicaOf(
 
 it('replicas decide alike, whatever they apply in one batch or know of append ids, and whether the entry was theirs', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(entry, { minLength: 1, maxLength: 25 }), async (made) => {
+    fc.property(fc.array(entry, { minLength: 1, maxLength: 25 }), async (made) => {
       const entries = countersRight(made);
       const leader = await replicaOf(entries, 1, false);
       const travelled = entries.map((one) => decodeLogEntry(encodeLogEntry(one)));
@@ -375,7 +375,7 @@ it('replicas decide alike, whatever they apply in one batch or know of append id
 it('an index finds whom it has keys of, and nobody who was removed', async () => {
   let found = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.oneof(append, append, append, set, set, set, remove), { minLength: 10, maxLength: 30 }),
       async (made) => {
         const { rows } = await replicaOf(countersRight(made), 4);

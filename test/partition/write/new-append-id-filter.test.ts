@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { randomUuid } from '../../../src/lib/uuid/random-uuid.js';
 import { timedUuid } from '../../../src/lib/uuid/uuid.js';
@@ -18,10 +18,10 @@ it('knows nearly all new ids without a look, however many there were', () => {
   expect(times.untilMs).toBe(20_999);
 });
 
-it('never takes one for new that was there, in whatever order they come and after any start', () => {
+it('never takes one for new that was there, in whatever order they come and after any start', async () => {
   let newCount = 0;
   const step = fc.record({ timeMs: fc.nat(20), isTimed: fc.boolean(), doesStart: fc.nat(9) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       let times = new NewAppendIdFilter(0, 3);
       const before: Buffer[] = [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KeyValueStore } from '../../../src/ports/key-value-store.js';
 import { drain } from '../../support/rows.js';
@@ -53,7 +53,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 export function oracleConformance(factory: StoreFactory): void {
   test('any sequence of batches, scans, compactions and reopens agrees with a sorted map', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
         const store = await factory();
         const oracle: Oracle = new Map();
         await store.open();

@@ -15,7 +15,7 @@ const asIs = (bytes: Buffer) => bytes;
 it('a client may cancel any number of calls without being cut off by a server', async () => {
   const server = createServer();
   const taken: ServerHttp2Stream[] = [];
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     if (!headers[':path']!.endsWith('/WatchRoutes')) taken.push(stream);
     stream.on('error', () => undefined);
     stream.respond({ ':status': 200, 'content-type': 'application/grpc+proto' });

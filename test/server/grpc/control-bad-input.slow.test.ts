@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
 import { credentials, Client as GrpcClient, type ServiceError, status } from '@grpc/grpc-js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
 import { CONTROL_CALLS } from '../../../src/api/control-calls.js';
 import { decodeError } from '../../../src/codec/wire/error-detail.js';
@@ -72,7 +72,7 @@ describe('bytes that are no request', () => {
     let sent = 0;
     let refusals = 0;
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...Object.values(others)), fuzzedRequest, async (method, bytes) => {
+      fc.property(fc.constantFrom(...Object.values(others)), fuzzedRequest, async (method, bytes) => {
         if (++sent % REQUESTS_PER_CONNECTION === 0) raw = rawClient(server.address);
         const understood = method.requestDeserialize(bytes);
         const answer = await sendRaw(raw, method.path, Buffer.from(bytes));
@@ -92,7 +92,7 @@ describe('bytes that are no request', () => {
     await using node = await startRealNode();
     const raw = rawClient(node.controlAddress);
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...BACKUP_METHODS), fuzzedRequest, async (method, bytes) => {
+      fc.property(fc.constantFrom(...BACKUP_METHODS), fuzzedRequest, async (method, bytes) => {
         const understood = method.requestDeserialize(bytes);
         const answer = await sendRaw(raw, method.path, Buffer.from(bytes));
         // Keeping or ending an unknown moment does nothing.
@@ -118,18 +118,14 @@ describe('bytes that are no request', () => {
     const { server, admin, client } = await pairs.open();
     const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     await fc.assert(
-      fc.asyncProperty(
-        fc.boolean(),
-        fc.uint8Array({ minLength: 9, maxLength: 200 }),
-        async (isHttp2, bytes) => {
-          const socket = connectTcp(server.port, '127.0.0.1');
-          socket.on('error', () => {});
-          // Half a frame is waited for; nobody here waits with it.
-          socket.end(Buffer.concat([isHttp2 ? preface : Buffer.alloc(0), bytes]), () => socket.destroy());
-          socket.resume();
-          await once(socket, 'close');
-        },
-      ),
+      fc.property(fc.boolean(), fc.uint8Array({ minLength: 9, maxLength: 200 }), async (isHttp2, bytes) => {
+        const socket = connectTcp(server.port, '127.0.0.1');
+        socket.on('error', () => {});
+        // Half a frame is waited for; nobody here waits with it.
+        socket.end(Buffer.concat([isHttp2 ? preface : Buffer.alloc(0), bytes]), () => socket.destroy());
+        socket.resume();
+        await once(socket, 'close');
+      }),
       { numRuns: times(50, 2_000) },
     );
     expect(await client.describeNode()).toEqual(admin.node);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type EncodedCall, EXCHANGE, type ExchangeAnswer } from '../../../src/api/exchange.js';
 import { ringfold } from '../../../src/codec/generated/messages.js';
@@ -16,8 +16,8 @@ const call: fc.Arbitrary<EncodedCall> = fc.record({
 });
 
 describe('a frame of calls', () => {
-  it('is what generated code reads', () => {
-    fc.assert(
+  it('is what generated code reads', async () => {
+    await fc.assert(
       fc.property(
         fc.array(call, { maxLength: 5 }),
         fc.array(uint32(), { maxLength: 5 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { printable } from '../../../src/lib/text/printable.js';
@@ -6,9 +6,9 @@ import { jsonText } from '../../../src/server/http/json-text.js';
 import { operation } from '../../../src/server/http/operation.js';
 import { readParameters } from '../../../src/server/http/request-input.js';
 
-it('writes an answer as JSON.stringify does', () => {
+it('writes an answer as JSON.stringify does', async () => {
   const edges = fc.constantFrom('"', '\\', '\n', 'a\n', '\x7f', '\ud800', -0, 1e21, Number.NaN);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.array(edges), (value, more) => {
       const answer = { absent: undefined, value, more, [more.join()]: 1 };
       expect(jsonText(answer)).toBe(printable(JSON.stringify(answer)));
@@ -16,7 +16,7 @@ it('writes an answer as JSON.stringify does', () => {
   );
 });
 
-it('reads a query as URLSearchParams does, but refuses what is not UTF-8', () => {
+it('reads a query as URLSearchParams does, but refuses what is not UTF-8', async () => {
   const texts = z.array(z.string()).default([]);
   const listing = operation({
     id: 'list',
@@ -32,7 +32,7 @@ it('reads a query as URLSearchParams does, but refuses what is not UTF-8', () =>
     fc.constantFrom('', 'a'),
     fc.tuple(fc.constantFrom('a', '%61', 'b+c'), value).map((parts) => parts.join('=')),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('', '?'), fc.array(pair), (prefix, pairs) => {
       const query = prefix + pairs.join('&');
       const expected = new URLSearchParams(query);

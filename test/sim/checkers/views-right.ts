@@ -4,10 +4,7 @@ import { modelsIn, Oracle } from '../views/oracle.js';
 import { Violation } from './violation.js';
 
 export type FailureReason =
-  | 'a model without the view'
-  | 'a function that throws'
-  | 'a truncated stream'
-  | 'replaced totals';
+  'a model without the view' | 'a function that throws' | 'a truncated stream' | 'replaced totals';
 
 /** A read that answers has what a plain fold over the acknowledged events gives, for a version that some node runs. */
 export function checkViewAnswer(facts: Facts, view: View, marks: readonly Mark[], read: Span): void {

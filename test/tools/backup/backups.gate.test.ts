@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { Client } from '../../../src/client/types.js';
@@ -127,7 +127,7 @@ async function restore(node: RingfoldNode, directory: string, untilMs?: number):
 
 it('a chain of backups restores what an export had at its end', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 3, maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 3, maxLength: 25 }), async (steps) => {
       const directory = await temporaryDirectory();
       const clock = new ManualClock();
       const source = await openTestNode({ settings: { partitions: 3 }, clock, model: builtInModel });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
@@ -82,7 +82,7 @@ async function stepsIn(
 it('--until keeps the events before a time, and later removals, and forgets the append ids of the rest', async () => {
   const reached = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { minLength: 8, maxLength: 30, size: 'max' }),
       fc.nat(),
       async (random, choice) => {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { outlineOfCommit } from '../../../src/codec/commit-outline.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
@@ -110,7 +110,7 @@ function backedUp(rows: readonly BackupRow[]): string[] {
 it('a chain of backups has the rows of the cluster, whatever was removed, truncated or expired in between', async () => {
   const kinds = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 15, maxLength: 40, size: 'max' }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 15, maxLength: 40, size: 'max' }), async (steps) => {
       const directory = await temporaryDirectory();
       const clock = new ManualClock();
       const node = await openTestNode({ settings: { partitions: 2 }, clock, model });

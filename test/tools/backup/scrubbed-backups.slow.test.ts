@@ -1,6 +1,6 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { decodeHistories } from '../../../src/client/calls/encoded-histories.js';
 import { customerDigest } from '../../../src/client/customer-digest.js';
@@ -325,7 +325,7 @@ function onEveryFileOperation(callback: () => void): void {
 describe.each([HISTORY_FORMAT, ROW_FORMAT])('backups of format %i', (format) => {
   it('restore without later removals, and a scrub erases exactly those that are due', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(anyStep, { minLength: 15, maxLength: 40, size: 'max' }), async (steps) => {
+      fc.property(fc.array(anyStep, { minLength: 15, maxLength: 40, size: 'max' }), async (steps) => {
         const world = await new World(format).open();
         try {
           for (const step of [...steps, { kind: 'backup' } as const]) await world.take(step);

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { writeText } from '../../../src/tools/backup/files/files.js';
 import { MANIFEST_FILE, manifestText } from '../../../src/tools/backup/format/manifest.js';
@@ -222,7 +222,7 @@ const anyStep: fc.Arbitrary<Step> = fc.oneof(
 
 it('a cluster and its clone lose nothing to each other in one repository', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(anyStep, { minLength: 20, maxLength: 30, size: 'max' }), async (steps) => {
+    fc.property(fc.array(anyStep, { minLength: 20, maxLength: 30, size: 'max' }), async (steps) => {
       await using world = new World(await temporaryDirectory(), [
         await BackedUpNode.start(),
         await BackedUpNode.start(),

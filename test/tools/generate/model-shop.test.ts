@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { customer } from '../../../src/core/model/index.js';
 import { generateShop } from '../../../src/tools/generate/generate-shop.js';
 
 describe('a shop of any seed', () => {
-  it('has only events that the customer model takes, just as they are', () => {
+  it('has only events that the customer model takes, just as they are', async () => {
     const plan = fc.record(
       {
         seed: fc.maxSafeInteger(),
@@ -14,7 +14,7 @@ describe('a shop of any seed', () => {
       { requiredKeys: ['seed', 'customers'] },
     );
     const span = { from: new Date('2025-01-01'), until: new Date('2025-01-02') };
-    fc.assert(
+    await fc.assert(
       fc.property(plan, (some) => {
         for (const { events } of generateShop({ ...some, ...span })) {
           for (const { type, data } of events)

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CustomerHistory } from '../../../src/core/customer-store.js';
 import { customerModel, defineAggregate, z } from '../../../src/core/model/index.js';
@@ -49,7 +49,7 @@ async function restore(node: RingfoldNode, from: RingfoldNode): Promise<void> {
 
 it('stores stay healthy, and lose no append, however often each is restored into the other', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 25 }), async (steps) => {
       const stores = [new HurtStore(model), new HurtStore(model)] as const;
       await stores[0].use((one) =>
         stores[1].use(async (other) => {

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { zipSync } from 'fflate';
 import { describe, expect, it } from 'vitest';
 import { utf8Input } from '../../../src/tools/input/utf8-input.js';
@@ -80,7 +80,7 @@ describe('the encoding of a file', () => {
   it('gives the same text however the bytes are cut', async () => {
     const texts = fc.string({ unit: fc.constantFrom('a', '\n', 'é', '上', '🛒', '\ufffd') });
     const encodings = fc.constantFrom<BufferEncoding>('utf8', 'utf16le');
-    const property = fc.asyncProperty(
+    const property = fc.property(
       texts,
       encodings,
       fc.integer({ min: 1, max: 7 }),

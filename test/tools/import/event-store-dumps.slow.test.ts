@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import Papa from 'papaparse';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Client, connect } from '../../../src/client/index.js';
@@ -176,7 +176,7 @@ describe('the order of a dump', () => {
       Papa.unparse,
     ];
     const shuffled = fc.shuffledSubarray([...range(0, 36), 4, 30], { minLength: 38 });
-    const law = fc.asyncProperty(
+    const law = fc.property(
       shuffled,
       fc.nat(2),
       fc.nat(12),

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FileNotes } from '../../../src/tools/import/read/file-notes.js';
 import { readFile } from '../../../src/tools/import/read/read-file.js';
@@ -33,7 +33,7 @@ function recordsOf(text: string, columnCount: number) {
 }
 
 describe('quotes in a table', () => {
-  it('are read by RFC 4180 whatever the cells look like', () => {
+  it('are read by RFC 4180 whatever the cells look like', async () => {
     const cell = fc.string({ unit: fc.constantFrom('a', ',', ', ', '"', '\n', ' ', '```'), maxLength: 12 });
     const rows = fc.array(fc.tuple(fc.constant('id'), cell, cell), { minLength: 1, maxLength: 6 });
     const written = (text: string) => (/[",\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text);
@@ -41,10 +41,10 @@ describe('quotes in a table', () => {
       const records = recordsOf(table.map((row) => row.map(written).join(',')).join('\n'), 3);
       expect(records.map(({ cells }) => cells)).toEqual(table.map((row) => row.map((text) => text.trim())));
     });
-    fc.assert(property, { numRuns: 2000 });
+    await fc.assert(property, { numRuns: 2000 });
   });
 
-  it('put every line of a broken table into exactly one row', () => {
+  it('put every line of a broken table into exactly one row', async () => {
     const line = fc.string({ unit: fc.constantFrom('a', ',', '"'), maxLength: 6 }).map((text) => `a${text}`);
     const property = fc.property(fc.array(line, { minLength: 1, maxLength: 12 }), (lines) => {
       const text = lines.join('\n');
@@ -54,7 +54,7 @@ describe('quotes in a table', () => {
           .join('\n'),
       ).toBe(text);
     });
-    fc.assert(property, { numRuns: 2000 });
+    await fc.assert(property, { numRuns: 2000 });
   });
 });
 
@@ -190,7 +190,7 @@ describe('a mapping that is no JSON', () => {
     expect(stderr).toContain(message);
   });
 
-  it('has a fault exactly when JSON.parse fails', () => {
+  it('has a fault exactly when JSON.parse fails', async () => {
     const token = fc.constantFrom(
       '{',
       '}',
@@ -217,7 +217,7 @@ describe('a mapping that is no JSON', () => {
       }
       JSON.parse(json);
     });
-    fc.assert(property, { numRuns: 5000 });
+    await fc.assert(property, { numRuns: 5000 });
   });
 });
 

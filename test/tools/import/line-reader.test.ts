@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type Line, LineReader } from '../../../src/tools/input/line-reader.js';
 
@@ -34,7 +34,7 @@ describe('LineReader', () => {
 
   it('gives the same lines however the bytes are cut, even inside of a character', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.string({ unit: fc.constantFrom('a', 'é', '🛒', '"') }), { maxLength: 10 }),
         fc.array(fc.integer({ min: 1, max: 7 }), { minLength: 1 }),
         async (expected, sizes) => {

@@ -1,14 +1,6 @@
 /** Why a handshake failed, for programs. The message explains it to people. */
 export type RefusalReason =
-  | 'protocol'
-  | 'key'
-  | 'proof'
-  | 'cluster'
-  | 'node'
-  | 'self'
-  | 'malformed'
-  | 'closing'
-  | 'unknown';
+  'protocol' | 'key' | 'proof' | 'cluster' | 'node' | 'self' | 'malformed' | 'closing' | 'unknown';
 
 export interface ProtocolRange {
   readonly min: number;

@@ -68,7 +68,7 @@ function lastKeyOf(table: Buffer, handle: BlockHandle): Buffer | undefined {
  */
 function findBlocks(table: Buffer): BlockHandle[] {
   const blocks: BlockHandle[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const sizeBytes = sizeOfBlockAt(table, offset);
     if (sizeBytes === undefined || lastKeyOf(table, { offset, sizeBytes }) === undefined) return blocks;
     blocks.push({ offset, sizeBytes });

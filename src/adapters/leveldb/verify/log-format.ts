@@ -16,9 +16,7 @@ export interface LogProblem {
 
 /** How a log ends. A torn record is one whose write never finished, so it was never acknowledged. */
 export type LogEnd =
-  | { kind: 'clean' }
-  | { kind: 'torn'; offset: number }
-  | { kind: 'damaged'; problem: LogProblem };
+  { kind: 'clean' } | { kind: 'torn'; offset: number } | { kind: 'damaged'; problem: LogProblem };
 
 /** Receives each whole record: its offset, and its payload as chunks of the log's own memory. */
 export type RecordVisitor = (offset: number, chunks: readonly Buffer[]) => void;

@@ -295,7 +295,7 @@ async function slotsInUse(recovery: Recovery): Promise<Map<number, SlotContents>
   const slots = new Map<number, SlotContents>();
   for (const kind of SLOT_KINDS) {
     const { end } = new SlotKeys(LAST_SLOT).all(kind);
-    for (let from = 1; from <= LAST_SLOT; ) {
+    for (let from = 1; from <= LAST_SLOT;) {
       const first = await intactEdge(recovery, { start: new SlotKeys(from).all(kind).start, end }, 'first');
       if (first === undefined) break;
       const { slot } = kindAndSlotOf(first.key);

@@ -88,7 +88,7 @@ export class EraseSchedule implements LogErasure {
   private async clearSlotsRegularly(): Promise<void> {
     const { clock, withinMs } = this.options;
     const { signal } = this.stopping;
-    for (let delayMs = withinMs / 2; ; ) {
+    for (let delayMs = withinMs / 2; ;) {
       await within(clock, delayMs, this.wakeUp.rung());
       if (signal.aborted) return;
       this.wakeUp.reset();

@@ -30,7 +30,7 @@ export function packRows(rows: readonly Row[]): Uint8Array {
 export function unpackRows(bytes: Uint8Array, slot: number): Row[] {
   const packed = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const rows: Row[] = [];
-  for (let at = 0; at < packed.length; ) {
+  for (let at = 0; at < packed.length;) {
     const keyBytes = packed.readUInt32BE(at);
     const valueBytes = packed.readUInt32BE(at + 4);
     const end = at + LENGTHS_BYTES + keyBytes + valueBytes;

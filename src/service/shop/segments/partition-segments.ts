@@ -327,7 +327,7 @@ export class PartitionSegments implements Home {
     const nowMs = this.scope.clock.nowMs();
     this.duePass = { sinceMs: this.nextDueMs };
     this.nextDueMs = NEVER;
-    for (let after: KeyPlace | undefined; ; ) {
+    for (let after: KeyPlace | undefined; ;) {
       const range = selectKeys({ from: 0, to: Number.MAX_SAFE_INTEGER });
       const query = { definition: membersIndex, range, after, limit: PAGE_CUSTOMERS, isDescending: false };
       const { rows, hasMore } = await this.patiently(async (context) =>

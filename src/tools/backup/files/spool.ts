@@ -63,7 +63,7 @@ async function spoolInto(directory: string, source: ByteSource): Promise<void> {
     const { start } = JSON.parse(first.payload.toString());
     const file = await open(join(directory, partFile(start)), 'w', 0o600);
     try {
-      for (let record = first; ; ) {
+      for (let record = first; ;) {
         await file.write(encodeRecord(record.kind, record.payload));
         if (record.kind === 'end') break;
         const next = await readRecord(source);

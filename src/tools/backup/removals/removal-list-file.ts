@@ -93,7 +93,7 @@ async function* unmarkedLines(
   callOptions: CallOptions,
 ): AsyncGenerator<string> {
   let reached = 0;
-  for (let [start, attempt] = [0, 1]; ; ) {
+  for (let [start, attempt] = [0, 1]; ;) {
     try {
       const { partitions, clusterId: now } = await admin.listPartitions(callOptions);
       if (now !== clusterId)

@@ -70,7 +70,7 @@ export class SpillStore {
     try {
       this.#file ??= openUnnamedFile();
       const file = await this.#file;
-      for (let at = 0; at < page.length; )
+      for (let at = 0; at < page.length;)
         at += (await file.write(page, at, page.length - at, offset + at)).bytesWritten;
     } catch (thrown) {
       throw fileError(tmpdir(), thrown);

@@ -49,7 +49,7 @@ export async function takeRows(run: BackupRun): Promise<RowContents> {
   const { admin, clusterId, callOptions } = run;
   const parts: BackupPart[] = [];
   let hasConsumers = false;
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     let moment: ClusterSnapshot | undefined;
     try {
       const fromHash = parts.at(-1)?.end ?? 0;

@@ -55,9 +55,7 @@ interface Choice {
 
 /** The real id of the record's customer, or why the record is not stored there. */
 type Identification =
-  | { readonly customerId: string; readonly clearance: Clearance }
-  | 'suppressed'
-  | RingfoldError;
+  { readonly customerId: string; readonly clearance: Clearance } | 'suppressed' | RingfoldError;
 
 /**
  * Assigns customer ids for ready mappings, and with `--identify`. The node's `identify` finds the chosen customer or

@@ -112,7 +112,7 @@ export class AppendWriter {
     let left = batch;
     const written = new Set<NumberedAppend>();
     let perStreamMax = left.length;
-    for (let round = 1; left.length > 0; ) {
+    for (let round = 1; left.length > 0;) {
       const sent = firstOfEachStream(left, perStreamMax);
       const again = await this.#compareAndAppend(sent, fates, written, round < COMPARISONS_MAX, lock);
       const done = new Set(sent);

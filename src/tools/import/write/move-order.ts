@@ -27,7 +27,7 @@ export async function sendMovesInOrder(
     conflictsByStream.set(streamOf(append), error);
     fates.set(append, error);
   };
-  for (let left = batch; left.length > 0; ) {
+  for (let left = batch; left.length > 0;) {
     const { wave, later } = nextWave(left);
     for (const [append, sent] of await send(wave)) {
       const fate = sent === 'filtered' && append.move === 'in' ? droppedMove(append) : sent;

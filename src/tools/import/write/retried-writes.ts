@@ -110,6 +110,7 @@ export class RetriedWrites {
       const stream = streamOf(items[at]!);
       const head = heads.get(stream);
       if (!outcome.ok || head === undefined || outcome.lastRevision < outcome.firstRevision) return outcome;
+      // biome-ignore lint/complexity/useMathMinMax: `Math.max` refuses bigints.
       this.#raiseHead(stream, outcome.lastRevision > head ? outcome.lastRevision : head);
       if (!wasRetried || outcome.firstRevision <= head || removed.has(items[at]!)) return outcome;
       // If a batch has the same append twice, the second one remains a repeat.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Configuration, ConfigurationChange } from '../../../../src/core/raft/types.js';
 import {
@@ -48,8 +48,8 @@ describe('a change of the configuration', () => {
     expect(changedConfiguration(almost, one)).toMatchObject({ nextReplicaId: REPLICAS_MAX + 2 });
   });
 
-  it('changes one voter at most, leaves at least one, and gives no number twice, whatever is asked', () => {
-    fc.assert(
+  it('changes one voter at most, leaves at least one, and gives no number twice, whatever is asked', async () => {
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
         let current: Configuration = configurationOf([1, 2, 3]);
         const givenAway = new Set([1, 2, 3]);

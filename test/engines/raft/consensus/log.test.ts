@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../src/core/raft/types.js';
 import { InFlightWindow } from '../../../../src/engines/raft/consensus/in-flight-window.js';
@@ -63,8 +63,8 @@ const operations = fc.array(
 );
 
 describe('the log', () => {
-  it('behaves as a list of entries does, whatever is done to it', () => {
-    fc.assert(
+  it('behaves as a list of entries does, whatever is done to it', async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         const [log, oracle] = [
           new RaftLog<string>({ index: 0, term: 0 }, (payload) => payload.length),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   indexOnQuorum,
@@ -27,8 +27,8 @@ describe('a quorum', () => {
     expect(isQuorumOf([1, 2, 3], [3, 1])).toBe(true);
   });
 
-  it('has reached the highest index that more than half have reached', () => {
-    fc.assert(
+  it('has reached the highest index that more than half have reached', async () => {
+    await fc.assert(
       fc.property(indexes, (reached) => {
         const isReached = (index: number) =>
           reached.filter((one) => one >= index).length * 2 > reached.length;
@@ -38,9 +38,9 @@ describe('a quorum', () => {
     );
   });
 
-  it('has members in common with every other one, also when one voter comes or goes', () => {
+  it('has members in common with every other one, also when one voter comes or goes', async () => {
     const subset = fc.subarray([1, 2, 3, 4, 5, 6]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), subset, subset, (voterCount, some, others) => {
         const voters = [1, 2, 3, 4, 5].slice(0, voterCount);
         for (const next of [voters, [...voters, 6], voters.slice(1)]) {

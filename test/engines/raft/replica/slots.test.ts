@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { CheckedStorage } from '../../../../src/adapters/checked-storage.js';
 import { MemoryStore } from '../../../../src/adapters/memory/memory-store.js';
@@ -328,9 +328,9 @@ describe('the registry of slots, after the store was opened anew because a batch
 describe('packed rows', () => {
   const bytes = (minLength: number) => fc.uint8Array({ minLength, maxLength: 40 });
 
-  it('come out as they went in, in another slot', () => {
+  it('come out as they went in, in another slot', async () => {
     const row = fc.record({ key: bytes(6), value: bytes(0) });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(row, { maxLength: 20 }),
         fc.integer({ min: 0, max: 2 ** 32 - 1 }),
@@ -350,8 +350,8 @@ describe('packed rows', () => {
     );
   });
 
-  it('that are garbage or cut off are refused as such, never read past their end', () => {
-    fc.assert(
+  it('that are garbage or cut off are refused as such, never read past their end', async () => {
+    await fc.assert(
       fc.property(bytes(0), (garbage) => {
         try {
           for (const { key, value } of unpackRows(garbage, 1))

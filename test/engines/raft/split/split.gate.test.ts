@@ -203,7 +203,7 @@ describe('an export', () => {
   /** Each event once, in pieces as a client takes them: where one breaks off for now it goes on after the last. */
   async function exported(onPiece = async () => {}): Promise<Map<string, number[]>> {
     const revisions = new Map<string, number[]>();
-    for (let after = NO_BYTES, isDone = false; !isDone; ) {
+    for (let after = NO_BYTES, isDone = false; !isDone;) {
       try {
         for await (const { customers, cursor } of node.store.export({ after }, anyCall)) {
           for (const { customerId, events } of customers) {

@@ -9,13 +9,7 @@ import { anAppend, anEvent } from '../../../support/store-requests.js';
 import { foldTogether, Oracle, type OracleCustomer, type OracleEvent } from './oracle.js';
 
 export type PeopleCallName =
-  | 'identify'
-  | 'link'
-  | 'unlink'
-  | 'getPerson'
-  | 'append'
-  | 'remove'
-  | 'removePerson';
+  'identify' | 'link' | 'unlink' | 'getPerson' | 'append' | 'remove' | 'removePerson';
 
 /** How the workload reaches a cluster. A call may fail at any step, and may still take effect later. */
 export interface PeoplePort {

@@ -45,7 +45,7 @@ export class S3Reader implements FileReader {
 
   async read(sizeBytes: number): Promise<Buffer> {
     const chunks: Buffer[] = [];
-    for (let leftBytes = sizeBytes; leftBytes > 0 && this.position < this.#sizeBytes; ) {
+    for (let leftBytes = sizeBytes; leftBytes > 0 && this.position < this.#sizeBytes;) {
       if (this.#unread.length === 0) await this.#advance();
       const chunk = this.#unread.subarray(0, leftBytes);
       this.#unread = this.#unread.subarray(chunk.length);

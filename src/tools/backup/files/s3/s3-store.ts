@@ -132,7 +132,7 @@ export class S3Store implements FileStore {
   async #uploads(directory: string, Prefix: string | undefined): Promise<MultipartUpload[]> {
     const [{ Bucket }, prefix] = [addressOf(directory), prefixOf(directory)];
     const uploads: MultipartUpload[] = [];
-    for (let markers = {}; ; ) {
+    for (let markers = {}; ;) {
       const page = await this.#connection.send(directory, async (client, options) => {
         try {
           return await client.send(new ListMultipartUploadsCommand({ Bucket, Prefix, ...markers }), options);
@@ -150,7 +150,7 @@ export class S3Store implements FileStore {
 
   async *#pages(location: string, Prefix: string): AsyncGenerator<ListObjectsV2CommandOutput> {
     const input = { Bucket: addressOf(location).Bucket, Prefix, Delimiter: '/' };
-    for (let token: string | undefined; ; ) {
+    for (let token: string | undefined; ;) {
       const page = await this.#connection.send(location, (client, options) =>
         client.send(new ListObjectsV2Command({ ...input, ContinuationToken: token }), options),
       );

@@ -43,7 +43,7 @@ export class S3Writer implements FileWriter {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    for (let rest = bytes; rest.length > 0; ) {
+    for (let rest = bytes; rest.length > 0;) {
       if (this.#parts.length === S3_PARTS_MAX)
         throw storeError(
           'STORAGE_FULL',

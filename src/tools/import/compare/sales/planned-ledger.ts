@@ -75,7 +75,7 @@ export class PlannedLedger {
     const appendId = this.#storedId(append);
     if (appendId === undefined) return undefined;
     const events: SaleEvent[] = [];
-    for (let next = this.#firstEvents.get(appendId); next !== undefined; ) {
+    for (let next = this.#firstEvents.get(appendId); next !== undefined;) {
       events.push(next);
       next = this.#firstEvents.get(followingId(appendId, 'correction', events.length));
     }

@@ -45,7 +45,7 @@ export class StoredIds {
   async map<Item, Result>(items: readonly Item[], read: (item: Item) => Result[]): Promise<Result[]> {
     const results: Result[] = [];
     this.#mayAsk = this.#hasCustomer !== undefined;
-    for (let at = 0; at < items.length; ) {
+    for (let at = 0; at < items.length;) {
       try {
         for (const result of read(items[at]!)) results.push(result);
         at++;

@@ -21,7 +21,7 @@ export function scanQuotes(
   onSpaces?: (start: number, end: number) => void,
 ): QuoteScan {
   const scan = { isOpen: wasOpen, separators: 0, strayQuotes: 0 };
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     if (scan.isOpen) {
       at = line.indexOf('"', at) + 1;
       if (at === 0) return scan;

@@ -49,8 +49,7 @@ export interface OptOut extends Delivered {
 
 /** What the operator does between the two halves of a trial. */
 export type Act =
-  | { readonly kind: 'release' }
-  | { readonly kind: 'remove' | 'remove person'; readonly account: Account };
+  { readonly kind: 'release' } | { readonly kind: 'remove' | 'remove person'; readonly account: Account };
 
 export interface Records {
   /** The address that the accounts share. */
