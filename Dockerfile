@@ -1,4 +1,4 @@
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /ringfold
 COPY package.json package-lock.json ./
 # No package needs its scripts: native parts come compiled.
@@ -12,7 +12,7 @@ RUN npm run build
 # `ringfold sql` needs DuckDB, an optional peer. As a required one, it survives the pruning.
 RUN npm pkg delete devDependencies.@duckdb/node-api peerDependenciesMeta && npm prune --omit=dev --ignore-scripts
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 WORKDIR /ringfold
 COPY --from=build /ringfold/node_modules node_modules
 COPY --from=build /ringfold/dist dist

@@ -23,13 +23,6 @@ if (isThorough && process.env.RINGFOLD_SEED === undefined) {
   console.log(`To repeat this run, set RINGFOLD_SEED=${process.env.RINGFOLD_SEED}`);
 }
 
-// Node.js 20 parses these certificates at every start, which takes longer than a short command runs. Only the tests that
-// install packages need them: see test/support/publishable.ts.
-if (process.env.NODE_EXTRA_CA_CERTS !== undefined) {
-  process.env.TEST_EXTRA_CA_CERTS = process.env.NODE_EXTRA_CA_CERTS;
-  delete process.env.NODE_EXTRA_CA_CERTS;
-}
-
 const optimizeLate = `--require=${JSON.stringify(fileURLToPath(new URL('test/runner/optimize-late.cjs', import.meta.url)))}`;
 const { NODE_OPTIONS = '' } = process.env;
 if (!isThorough && !NODE_OPTIONS.includes(optimizeLate))

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { type Client, type Consumer, connect } from '../src/client/index.js';
 import type { CustomerState } from '../src/core/model/index.js';
-import { groupBy } from '../src/lib/collections/group-by.js';
 import {
   checkState,
   customerNames,
@@ -230,7 +229,7 @@ async function fillOrders(client: Client, orders: number): Promise<void> {
   await eachOf(Math.ceil(orders / ORDERS_PER_BATCH), 4, async (part) => {
     const from = part * ORDERS_PER_BATCH;
     const some = ordersOf(from, Math.min(orders, from + ORDERS_PER_BATCH));
-    const items = [...groupBy(some, ({ buyer }) => buyer)].map(([customerId, own]) => ({
+    const items = [...Map.groupBy(some, ({ buyer }) => buyer)].map(([customerId, own]) => ({
       customerId,
       events: own.map(({ day, amountMinor }, at) => ({
         type: 'order-placed',

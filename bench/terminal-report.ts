@@ -1,4 +1,3 @@
-import { groupBy } from '../src/lib/collections/group-by.js';
 import { figure } from './harness.js';
 import type { Report } from './report.js';
 import {
@@ -49,7 +48,7 @@ export function renderTables(report: Report, width?: number): string {
 }
 
 function comparedTables({ comparison }: Report): Table[] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     comparison.figures,
     ({ scenario, callers }) => `${capitalised(scenario)}, ${callers} ${callers === 1 ? 'caller' : 'callers'}`,
   );
@@ -62,7 +61,7 @@ function comparedTables({ comparison }: Report): Table[] {
 
 /** Each system is a column, because there are more figures than systems. */
 function latencyTables({ latencies }: Report): Table[] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     latencies,
     ({ scenario, ratePerSecond }) => `Latency: ${scenario}, ${figure(ratePerSecond)} calls a second`,
   );

@@ -16,8 +16,6 @@ jobs:
       matrix:
         part:
           - gate
-          - image-node
-          - newest-node
           - slow
           - process --shard=1/3
           - process --shard=2/3

@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - name: Check that the tag is the version
         run: |
           version=$(node --print "require('./package.json').version")
@@ -71,7 +71,7 @@ jobs:
           name: packages
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # Trusted publishing: npm 11.5.1 and later exchange the job's identity for a token, and add provenance.
       - run: npm publish "./npm/$PACKAGE-${GITHUB_REF_NAME#v}.tgz" --access public
         env:

@@ -22,8 +22,8 @@ jobs:
     env:
       RINGFOLD_THOROUGH: ${{ inputs.thorough && '1' || '0' }}
     container:
-      # The oldest supported Node.js, on the Debian whose packages .ci/install-programs names.
-      image: node:20-bookworm
+      # Node.js, on the Debian whose packages .ci/install-programs names.
+      image: node:26-bookworm
       # Tests create namespaces and mount small disks. They also kill processes, which an init must reap.
       options: --privileged --init
     steps:
@@ -39,8 +39,6 @@ jobs:
           init-shell: none
           generate-run-shell: false
           post-cleanup: none
-      - name: Install npm 11, because npm 10 builds the package even with --ignore-scripts
-        run: npm install --global npm@11
       - name: Run the tests
         env:
           ARGUMENTS: ${{ inputs.arguments }}

@@ -1,5 +1,4 @@
 import type pg from 'pg';
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import { checkState, foldHistory, orderEvent } from '../customers.js';
 import { checkThat } from '../harness.js';
 import { checkAppended, type EventRow, eventOfRow, insertEvents } from '../peers/postgresql.js';
@@ -16,7 +15,7 @@ export function postgresqlBulkWorks(pool: pg.Pool, plan: BulkPlan): BulkWorks {
             'select * from events where customer = any($1) order by customer, revision',
             [names],
           );
-          const histories = groupBy(rows, ({ customer }) => customer);
+          const histories = Map.groupBy(rows, ({ customer }) => customer);
           for (const name of names)
             checkState(name, foldHistory(name, (histories.get(name) ?? []).map(eventOfRow)), eventCount);
         }

@@ -17,7 +17,6 @@
 
 import { cp } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import { type System, withPeers } from '../compare.js';
 import { customerNames, writerNames } from '../customers.js';
 import { figure, type Scale, SEED, secondsOf, withDirectory } from '../harness.js';
@@ -170,8 +169,8 @@ async function measure(
 }
 
 function figuresOf(turns: readonly Turn[]): LatencyFigure[] {
-  const byWork = [...groupBy(turns, ({ label }) => label.scenario).values()];
-  const rows = byWork.flatMap((ofWork) => [...groupBy(ofWork, ({ label }) => label.system).values()]);
+  const byWork = [...Map.groupBy(turns, ({ label }) => label.scenario).values()];
+  const rows = byWork.flatMap((ofWork) => [...Map.groupBy(ofWork, ({ label }) => label.system).values()]);
   return rows.map((row) =>
     latencyFigure(
       { ...row[0]!.label, warmUps: row.flatMap(({ label }) => label.warmUps) },

@@ -9,7 +9,6 @@
 
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { utf8Text } from '../../src/lib/binary/bytes.js';
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import { type ComparedFigure, figuresOf, type Series } from '../compare.js';
 import { checkState, customerNames, EVENTS_PER_CUSTOMER } from '../customers.js';
 import { aGet } from '../fixture.js';
@@ -76,7 +75,7 @@ async function measure(all: readonly Entry[], { scale, note }: Run): Promise<Com
   const sample = ({ request, pids }: Entry) =>
     sampleWithH2load(request, { calls: CALLS[scale.name], callers: CALLERS, pids });
   const figures: ComparedFigure[] = [];
-  for (const [protocol, entries] of groupBy(all, ({ request }) => request.protocol)) {
+  for (const [protocol, entries] of Map.groupBy(all, ({ request }) => request.protocol)) {
     note(protocol);
     const series: Series[] = [];
     for (const entry of entries) {

@@ -1,4 +1,3 @@
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import { figure } from '../harness.js';
 import type { Row } from '../report-cells.js';
 import type { JobCost, SizeFigures } from './job-cost.js';
@@ -16,7 +15,7 @@ export interface SizeTable {
 
 /** Returns the tables of each setup: its jobs, with all sizes side by side, and the latency of its steady calls. */
 export function sizeTables(all: readonly SizeFigures[]): SizeTable[] {
-  return [...groupBy(all, ({ setup }) => setup)].flatMap(([setup, figures]) => {
+  return [...Map.groupBy(all, ({ setup }) => setup)].flatMap(([setup, figures]) => {
     const sorted = figures.toSorted((a, b) => a.customers - b.customers);
     const own = sorted.filter(({ system }) => system === 'Ringfold');
     const peer = sorted.filter(({ system }) => system !== 'Ringfold');
@@ -75,7 +74,7 @@ function steadyTable(title: string, own: readonly SizeFigures[]): SizeTable {
 
 function costsByJob(figures: readonly SizeFigures[]): [string, JobCost[]][] {
   return [
-    ...groupBy(
+    ...Map.groupBy(
       figures.flatMap(({ jobs }) => jobs),
       ({ job }) => job,
     ),

@@ -4,7 +4,6 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import { code, type Regions } from './markdown.js';
 import { type Placed, SourceFile, tableOf, textOf, UNKNOWN } from './source-texts.js';
 import { WARNING_MEANINGS } from './warning-meanings.js';
@@ -107,7 +106,7 @@ function allWarnings(): Warning[] {
 /** @throws if a warning has no meaning, or a meaning has no warning in its region */
 export function warningRegions(warnings = allWarnings(), meanings = WARNING_MEANINGS): Regions {
   const fault = (text: string) => new Error(`scripts/docs/warning-meanings.ts ${text}`);
-  const byRegion = groupBy(warnings, ({ path }) => regionOf(path)!);
+  const byRegion = Map.groupBy(warnings, ({ path }) => regionOf(path)!);
   // Any region will do, because some code repeats another part's warning, as a dry run does.
   const known = new Set(Object.values(meanings).flatMap(Object.keys));
   const lacking = warnings.find((one) => !known.has(one.code));

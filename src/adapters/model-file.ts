@@ -163,10 +163,7 @@ async function evaluate(path: string): Promise<unknown> {
   }
 }
 
-/**
- * Uses `require` where possible. `import` first lets Node.js load packages without our modules, and if that fails
- * twice, Node.js 20 ends the process.
- */
+/** Uses `require` where possible, because `import` first lets Node.js load packages without our modules. */
 async function evaluated(jiti: Jiti, path: string): Promise<unknown> {
   try {
     return jiti(path);

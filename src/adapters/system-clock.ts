@@ -37,7 +37,7 @@ function schedule(delayMs: number, task: () => void): Cancel {
     const stepMs = Math.min(remainingMs, TIMER_DELAY_MS_MAX);
     timer = setTimeout(() => (remainingMs > stepMs ? arm(remainingMs - stepMs) : task()), stepMs);
   };
-  // A deadline may have passed, and Node.js 24 warns of a negative delay.
+  // A deadline may have passed, and Node.js warns of a negative delay.
   arm(Math.max(0, delayMs));
   return () => clearTimeout(timer);
 }

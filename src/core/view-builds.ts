@@ -2,7 +2,6 @@
  * How far the builds of indexes and projections are in the whole cluster. Each node reports on the partitions that it
  * leads. `status`, refusals and waiting commands all add those reports up here, and take their words from here.
  */
-import { groupBy } from '../lib/collections/group-by.js';
 import { HASH_SPACE_SIZE } from './hash.js';
 import type { KeyRange } from './key-range.js';
 import { isBuiltInViewVersion } from './model/built-in-versions.js';
@@ -60,7 +59,7 @@ export function clusterBuildsOf(nodes: readonly NodeBuilds[]): ClusterBuilds {
     ranges[0]?.start === 0 &&
     ranges.every(({ end }, at) => end === (ranges[at + 1]?.start ?? HASH_SPACE_SIZE));
   const reported = leaders.flatMap(({ views }) => views);
-  const builds = [...groupBy(reported, keyOfView).values()].flatMap((parts): ViewBuild[] => {
+  const builds = [...Map.groupBy(reported, keyOfView).values()].flatMap((parts): ViewBuild[] => {
     const { kind, name, version } = parts[0]!;
     const isNeeded = parts.some((part) => part.isNeeded);
     const isEverywhere = parts.length === leaders.length;
@@ -124,7 +123,7 @@ function roughTime(durationMs: number): string {
 
 /** Groups builds by their progress, so views that share a pass are named together. */
 export function byProgress(builds: readonly ViewBuild[]): [progress: string, builds: ViewBuild[]][] {
-  return [...groupBy(builds, progressText)];
+  return [...Map.groupBy(builds, progressText)];
 }
 
 /** `indexes 'email' and 'order' (42 %); projection 'sales' version 2 (0 %)`. */
@@ -139,7 +138,7 @@ export function viewsText(views: readonly ViewName[]): { text: string; isPlural:
   const named = views.filter(({ name }) => !isReserved(name));
   if (named.length === 0)
     return { text: views.length > 1 ? 'internal indexes' : 'an internal index', isPlural: views.length > 1 };
-  const kinds = [...groupBy(named, ({ kind }) => kind)].map(([kind, own]) => {
+  const kinds = [...Map.groupBy(named, ({ kind }) => kind)].map(([kind, own]) => {
     const names = own.map(({ name, version }) =>
       isBuiltInViewVersion(version) ? `'${name}'` : `'${name}' version ${version}`,
     );

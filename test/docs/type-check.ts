@@ -5,8 +5,8 @@ import { temporaryDirectory } from '../support/temporary-directory.js';
 import { ROOT } from './markdown.js';
 
 const COMPILER_OPTIONS = {
-  target: 'es2023',
-  lib: ['es2023', 'esnext.disposable'],
+  target: 'es2026',
+  lib: ['es2026', 'esnext.disposable'],
   module: 'nodenext',
   strict: true,
   checkJs: true,

@@ -19,11 +19,9 @@ export async function buildMutated(entries: readonly string[], mutants: readonly
   await using build = await rolldown({
     input: [...entries],
     platform: 'node',
-    external: (id) => !/^(\.|src\/|test\/|@oxc-project\/runtime\/)/.test(id) && !isAbsolute(id),
+    external: (id) => !/^(\.|src\/|test\/)/.test(id) && !isAbsolute(id),
     resolve: { extensionAlias: { '.js': ['.ts', '.js'] } },
     plugins: [applyMutants(process.cwd(), mutants)],
-    // Node.js 20 cannot parse `await using`. Its replacement needs the @oxc-project/runtime that Rolldown brings.
-    transform: { target: 'node20' },
     treeshake: false,
   });
   await build.write({ dir: directory });

@@ -26,17 +26,15 @@ async function copySources(): Promise<string> {
 
 it('`npm run build` first installs the dependencies of a new clone', async () => {
   const cwd = await copySources();
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: process.env.TEST_EXTRA_CA_CERTS };
-  await promisify(execFile)('npm', ['run', 'build', '--prefer-offline'], { cwd, env });
+  await promisify(execFile)('npm', ['run', 'build', '--prefer-offline'], { cwd });
   const { stdout } = await promisify(execFile)(process.execPath, ['dist/main.js', '--help'], { cwd });
   expect(stdout).toContain('Usage: ringfold');
 });
 
 it('`npm pack` installs and builds in a new clone, also in a dry run', async () => {
   const cwd = await copySources();
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: process.env.TEST_EXTRA_CA_CERTS };
   const args = ['pack', '--dry-run', '--json', '--prefer-offline'];
-  const { stdout } = await promisify(execFile)('npm', args, { cwd, env });
+  const { stdout } = await promisify(execFile)('npm', args, { cwd });
   const [{ files, bundled }] = JSON.parse(stdout);
   expect(files).toContainEqual(expect.objectContaining({ path: 'dist/main.js' }));
   expect(bundled).toContain('swim');

@@ -11,7 +11,7 @@ import type { Plugin } from 'vitest/config';
 
 const COMPILED = 'dist-test';
 const OPTIONS = {
-  target: 'node20',
+  target: 'node26',
   sourcemap: true,
   tsconfig: false,
   typescript: { onlyRemoveTypeImports: true },

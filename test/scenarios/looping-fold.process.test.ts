@@ -102,9 +102,7 @@ it('rehearse names the customer whose fold loops', async () => {
 describe('in a program of the user', () => {
   async function outputOf(program: string, flags: readonly string[] = []): Promise<string> {
     const args = [...flags, '--max-old-space-size=512', '--input-type=module', '--eval', program];
-    // Node.js 20 warns of its permission model, which must not fail the test.
-    const env = flags.length === 0 ? process.env : { ...process.env, TEST_WARNINGS_FILE: '' };
-    return (await promisify(execFile)(process.execPath, args, { env })).stdout;
+    return (await promisify(execFile)(process.execPath, args)).stdout;
   }
 
   it('an embedded node fails the lookups of loops, and waits for a slow fold', async () => {
@@ -125,13 +123,9 @@ describe('in a program of the user', () => {
     expect(output).toBe('found\nFOLD_FAILED\nFOLD_FAILED\nfound\n');
   });
 
-  const permission = ['--permission', '--experimental-permission'].find((flag) =>
-    process.allowedNodeEnvironmentFlags.has(flag),
-  )!;
-
   it.each([
     ['with the inspector', []],
-    ['where the inspector is denied', [permission, '--allow-fs-read=*']],
+    ['where the inspector is denied', ['--permission', '--allow-fs-read=*']],
   ])('given and checkProjection fail %s', async (_, flags) => {
     const program = `
       import { checkProjection, defineProjection, given } from 'ringfold/model';

@@ -14,7 +14,6 @@ import type {
 import { RingfoldError } from '../../src/core/errors.js';
 import { IMPOSSIBLE_REVISION } from '../../src/core/stream/expected-revision.js';
 import { mapInBatches } from '../../src/lib/async/batches.js';
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import { firstRevisionOf, streamOf } from '../../src/tools/import/imported-append.js';
 import { firstCountedRevision } from '../../src/tools/import/truncated-events.js';
 
@@ -66,7 +65,7 @@ function headIn(outcome: AppendOutcome): StreamHead | undefined {
  */
 async function readRemovedHeads(client: Client, items: readonly AppendItem[], options?: CallOptions) {
   const heads = new Map<string, StreamHead>();
-  for (const [aggregate, some] of groupBy(items, (item) => item.aggregate)) {
+  for (const [aggregate, some] of Map.groupBy(items, (item) => item.aggregate)) {
     const ids = [...new Set(some.map(({ customerId }) => customerId))];
     const lookups = await client.getMany(ids, { ...options, aggregate }).catch((thrown) => {
       if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return [];
@@ -80,7 +79,7 @@ async function readRemovedHeads(client: Client, items: readonly AppendItem[], op
 
 async function readFirstRevisions(client: Client, items: readonly AppendItem[], options?: CallOptions) {
   const revisions = new Map<string, bigint | undefined>();
-  await mapInBatches([...groupBy(items, streamOf)], READS_AT_ONCE_MAX, async ([stream, [item]]) => {
+  await mapInBatches([...Map.groupBy(items, streamOf)], READS_AT_ONCE_MAX, async ([stream, [item]]) => {
     revisions.set(stream, await firstCountedRevision(client, item!, options));
   });
   return revisions;

@@ -30,7 +30,6 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customerHash } from '../../src/core/hash.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import { uuidBytes, uuidText } from '../../src/lib/uuid/uuid.js';
 import { probeAppends } from './fake-append-checks.js';
 
@@ -166,7 +165,7 @@ export class FakeClient extends ClientWithoutCalls {
 
   override async *histories({ customerId, ...call }: HistoriesOptions = {}): AsyncGenerator<CustomerHistory> {
     this.callOptions.push(call);
-    const customers = groupBy(this.log, (event) => event.customerId);
+    const customers = Map.groupBy(this.log, (event) => event.customerId);
     for (const [id, events] of [...customers].toSorted(
       ([a], [b]) => customerHash('', a) - customerHash('', b),
     )) {

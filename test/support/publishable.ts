@@ -6,10 +6,9 @@ import { expect } from 'vitest';
 import { deadLinks, treeOf } from '../docs/links.js';
 
 /** The environment of a user's shell, without the flags of the npm that runs the tests. */
-export const SHELL_ENVIRONMENT = {
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))),
-  NODE_EXTRA_CA_CERTS: process.env.TEST_EXTRA_CA_CERTS,
-};
+export const SHELL_ENVIRONMENT = Object.fromEntries(
+  Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')),
+);
 
 /** npm warns unless it has a token for the registry. Offline, it contacts none. */
 const NO_REGISTRY = ['--offline', '--registry=https://example.com', '--//example.com/:_authToken=none'];

@@ -37,16 +37,14 @@ async function buildInto(directory: string): Promise<void> {
   try {
     const root = join(unfinished, ROOT_NAME);
     const archive = join(unfinished, 'source.tar');
-    // vitest.config.ts hides the certificates that a registry may need.
-    const env = { NODE_EXTRA_CA_CERTS: process.env.TEST_EXTRA_CA_CERTS, ...process.env };
     await mkdir(root);
     await run('git', ['archive', '--output', archive, COMMIT, '--', ...LEFT_OUT], { cwd: REPOSITORY });
     await run('tar', ['-x', '-f', archive, '-C', root]);
     await rm(archive);
     // The release runs with the packages of its own lock file, as it does for its users.
-    await run('npm', ['ci', '--include=dev', '--ignore-scripts', '--prefer-offline'], { cwd: root, env });
+    await run('npm', ['ci', '--include=dev', '--ignore-scripts', '--prefer-offline'], { cwd: root });
     await leaveOutTypes(root);
-    await run(process.execPath, ['scripts/build.mjs'], { cwd: root, env });
+    await run(process.execPath, ['scripts/build.mjs'], { cwd: root });
     await rename(unfinished, directory).catch((error: unknown) => {
       // Another process may have built it meanwhile.
       if (!existsSync(directory)) throw error;

@@ -1,6 +1,5 @@
 import type { Account } from '../../src/core/access/account.js';
 import type { RestoreAnswer, RestoreStep } from '../../src/core/backup-restore.js';
-import { groupBy } from '../../src/lib/collections/group-by.js';
 import {
   BACKUP_ROW_KINDS,
   type BackupRow,
@@ -45,7 +44,7 @@ export class RestoreSteps {
 
   /** One step for each hash. */
   async send(rows: readonly BackupRow[]): Promise<void> {
-    const byHash = groupBy(rows, ({ hash }) => hash);
+    const byHash = Map.groupBy(rows, ({ hash }) => hash);
     await Promise.all([...byHash].map(([hash, own]) => this.sendPacked(hash, packRows(own))));
   }
 

@@ -1,6 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
 import { shortId } from '../../../src/core/short-id.js';
-import { groupBy } from '../../../src/lib/collections/group-by.js';
 import { ageText } from '../../../src/lib/time/duration.js';
 import type { Cluster, Member } from '../../api.js';
 import { counted, printable, sentence, sizeText } from '../../format.js';
@@ -121,7 +120,7 @@ function Findings({ cluster: { findings, database, nodeId } }: { cluster: Cluste
   const remedies = database === undefined ? REMEDIES : REMEDIES_ON_POSTGRES;
   return (
     <div class="stack findings">
-      {[...groupBy(findings, ({ severity, kind }) => `${severity} ${kind}`)].map(([key, alike]) => (
+      {[...Map.groupBy(findings, ({ severity, kind }) => `${severity} ${kind}`)].map(([key, alike]) => (
         <div key={key} class={`notice ${alike[0]!.severity}`}>
           {alike.map(({ message }) => (
             <strong key={message}>{withCode(sentence(message))}</strong>

@@ -1,6 +1,5 @@
 import { numberRanges } from '../../../src/cli/status/number-ranges.js';
 import { hashText } from '../../../src/core/key-range.js';
-import { groupBy } from '../../../src/lib/collections/group-by.js';
 import { counted } from '../../format.js';
 import { Card, Failure } from '../../parts/page.js';
 import { linkTo, type Query, replaceRoute, useRoute } from '../../route.js';
@@ -73,7 +72,7 @@ export function RingCard({ ring, onDone }: { ring: Ring; onDone(): void }) {
 function Moves({ ring }: { ring: Ring }) {
   const moving = ring.ranges.filter(({ move }) => move);
   if (moving.length === 0) return null;
-  const groups = [...groupBy(moving, ({ move }) => `${move!.from.toSorted()} ${move!.to.toSorted()}`)];
+  const groups = [...Map.groupBy(moving, ({ move }) => `${move!.from.toSorted()} ${move!.to.toSorted()}`)];
   const hidden = groups.slice(MOVES_SHOWN_MAX).flatMap(([, ranges]) => ranges);
   const names = (nodeIds: readonly string[], none: string) =>
     nodeIds.length === 0 ? none : nodeIds.map((id) => <NodeName key={id} ring={ring} nodeId={id} />);

@@ -1,7 +1,6 @@
 /** What the builder offers: the values and events of the model, in words. */
 
 import { parsePath } from '../../../src/core/model/path-text.js';
-import { groupBy } from '../../../src/lib/collections/group-by.js';
 import type { ModelField, ModelNames } from '../../../src/server/http/schemas.js';
 import { inWords, leavesOf, pathText, printable, valueAt } from '../../format.js';
 import { addedState } from '../person/state-lines.js';
@@ -135,7 +134,7 @@ function traitValues(states: readonly unknown[]): Choice[] {
   const traits = states.flatMap((state) =>
     Object.entries<unknown>(Object(valueAt(state, 'profile', 'traits'))),
   );
-  return [...groupBy(traits, ([name]) => name)]
+  return [...Map.groupBy(traits, ([name]) => name)]
     .sort(([, one], [, other]) => other.length - one.length)
     .slice(0, SAMPLED_VALUES_MAX)
     .sort(([one], [other]) => one.localeCompare(other))

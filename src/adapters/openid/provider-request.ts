@@ -8,7 +8,7 @@ const PROVIDER_ANSWER_MS_MAX = 5000;
 const PROVIDER_ANSWER_BYTES_MAX = 4 * 2 ** 20;
 
 /**
- * Replaces `fetch`, which cannot use a proxy in Node.js 20.
+ * Replaces `fetch`, whose proxy can only be set for the whole process, and an embedded node shares that.
  * @throws Error if the provider has given no complete answer
  */
 export async function requestProvider(

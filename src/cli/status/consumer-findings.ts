@@ -1,6 +1,5 @@
 import type { ConsumerProgress, RetentionHold } from '../../core/cluster-admin.js';
 import { longestHolds } from '../../core/retention-holds.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { counted } from '../../lib/text/printable.js';
 import { ageText } from './age-text.js';
 import type { ClusterStatus } from './cluster-status.js';
@@ -20,7 +19,7 @@ const NAMED_MAX = 5;
 export function consumerFindings({ members }: ClusterStatus): Finding[] {
   // Each node reports the partitions that it leads.
   const parts = members.flatMap(({ node }) => node?.consumers ?? []);
-  const consumers = [...groupBy(parts, ({ name }) => name).values()].map(merged);
+  const consumers = [...Map.groupBy(parts, ({ name }) => name).values()].map(merged);
   const idle = consumers.filter(({ processes, behindMs }) => processes === 0 && behindMs > 0);
   const idleNames = new Set(idle.map(({ name }) => name));
   const holds = longestHolds(members.flatMap(({ node }) => node?.retentionHolds ?? []));

@@ -2,7 +2,6 @@ import { successionAdvice } from '../../core/backup-admin.js';
 import { PORT_PROTECTIONS, unprotectedText } from '../../core/port-protection.js';
 import { shortId } from '../../core/short-id.js';
 import { keyOfView, viewsText } from '../../core/view-builds.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { parentOf } from '../../tools/backup/files/locations.js';
 import { ageText } from './age-text.js';
@@ -110,7 +109,7 @@ function silent({ member, error }: MemberStatusView, id: string): Finding {
 function damaged(status: ClusterStatus): Finding[] {
   return status.members.flatMap(({ member, node }) => {
     const replicas = node?.replicas.filter(({ role, problem }) => role === 'quarantined' || problem !== '');
-    const reasons = groupBy(replicas ?? [], ({ problem }) => problem || 'quarantined');
+    const reasons = Map.groupBy(replicas ?? [], ({ problem }) => problem || 'quarantined');
     return [...reasons].map(([reason, of]): Finding => {
       const replicas = of.length === 1 ? 'replica' : 'replicas';
       const numbers = of.map(({ partition }) => partition);
@@ -124,7 +123,7 @@ function damaged(status: ClusterStatus): Finding[] {
 
 function stalledJobs({ members }: ClusterStatus): Finding[] {
   return members.flatMap(({ member, node }) =>
-    [...groupBy(node?.stalledJobs ?? [], ({ job }) => job)].map(([job, stalls]): Finding => {
+    [...Map.groupBy(node?.stalledJobs ?? [], ({ job }) => job)].map(([job, stalls]): Finding => {
       const oldest = stalls.reduce((one, other) => (other.failingMs > one.failingMs ? other : one));
       const numbers = stalls.map(({ partition }) => partition);
       const message =
@@ -180,7 +179,7 @@ export function databaseOf({ members }: ClusterStatus): string | undefined {
  */
 function database({ members }: ClusterStatus): Finding[] {
   const failing = members.filter(({ node }) => node?.database?.problem);
-  const problems = [...groupBy(failing, ({ node }) => node!.database!.problem)].map(
+  const problems = [...Map.groupBy(failing, ({ node }) => node!.database!.problem)].map(
     ([problem, of]): Finding => {
       const nodeIds = of.map(({ member }) => member.nodeId);
       const ids = nodeIds.map(shortId).join(', ');
@@ -206,7 +205,7 @@ function database({ members }: ClusterStatus): Finding[] {
 /** Checks indexes and projections. Each node reports the partitions that it leads. */
 function derived({ members }: ClusterStatus): Finding[] {
   const reported = members.flatMap(({ node }) => node?.derived ?? []);
-  return [...groupBy(reported, keyOfView).values()].flatMap((parts): Finding[] => {
+  return [...Map.groupBy(reported, keyOfView).values()].flatMap((parts): Finding[] => {
     const definition = viewsText([parts[0]!]).text;
     const findings: Finding[] = [];
     const add = (kind: FindingKind, message: string) =>

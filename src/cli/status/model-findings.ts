@@ -3,7 +3,6 @@ import { changedFoldText, failedFoldText, loopingFunctionText } from '../../core
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { gapsText, lossesText, type ModelSummary } from '../../core/model/model-summary.js';
 import { shortId } from '../../core/short-id.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
@@ -53,13 +52,15 @@ function lacking(members: Members, name: NameNodes): Finding[] {
  * step also have parts of the previous model.
  */
 function differing(members: Members, name: NameNodes): Finding[] {
-  return [...groupBy(members, (view) => statusOf(view).hasPrevious).values()].flatMap((inStep): Finding[] => {
-    const groups = [...groupBy(inStep, (view) => statusOf(view).fingerprint)];
-    if (groups.length < 2) return [];
-    const models = groups.map(([fingerprint, some]) => `${fingerprint} on ${name(some)}`).join('; ');
-    const message = `the models differ, such as in rules, masks or retention: ${models}. Give all nodes the same model files`;
-    return [{ severity: 'warning', kind: 'models_differ', message }];
-  });
+  return [...Map.groupBy(members, (view) => statusOf(view).hasPrevious).values()].flatMap(
+    (inStep): Finding[] => {
+      const groups = [...Map.groupBy(inStep, (view) => statusOf(view).fingerprint)];
+      if (groups.length < 2) return [];
+      const models = groups.map(([fingerprint, some]) => `${fingerprint} on ${name(some)}`).join('; ');
+      const message = `the models differ, such as in rules, masks or retention: ${models}. Give all nodes the same model files`;
+      return [{ severity: 'warning', kind: 'models_differ', message }];
+    },
+  );
 }
 
 function rollout(members: Members, name: NameNodes): Finding[] {
@@ -74,7 +75,7 @@ function rollout(members: Members, name: NameNodes): Finding[] {
 function unreadable(members: Members, name: NameNodes): Finding[] {
   const reports = members.flatMap(({ node }) => node?.modelStatus?.unreadable ?? []);
   const withModel = members.filter(({ node }) => node?.model.length);
-  return [...groupBy(reports, unreadableText)].flatMap(([what, parts]): Finding[] => {
+  return [...Map.groupBy(reports, unreadableText)].flatMap(([what, parts]): Finding[] => {
     const outdated = withModel.filter(({ node }) => !canRead(node!.model, parts[0]!));
     if (outdated.length === 0) return [];
     const failed = parts.reduce((sum, { failedLookups }) => sum + failedLookups, 0);
@@ -110,7 +111,7 @@ function unreadableText({ aggregate, event, version }: UnreadableData): string {
  */
 function failing(members: Members, name: NameNodes): Finding[] {
   const reports = members.flatMap((view) => statusOf(view).faults.map((fault) => ({ view, ...fault })));
-  return [...groupBy(reports, ({ keyName }) => keyName)].map(([key, parts]): Finding => {
+  return [...Map.groupBy(reports, ({ keyName }) => keyName)].map(([key, parts]): Finding => {
     const causes = [...new Set(parts.map(({ cause }) => printable(cause)))].join('; ');
     const failures = parts.reduce((sum, part) => sum + part.failures, 0);
     const last = momentText(Math.max(...parts.map(({ lastAtMs }) => lastAtMs)));
@@ -133,7 +134,7 @@ function failedSegments(members: Members, name: NameNodes): Finding[] {
   const reports = members.flatMap((view) =>
     statusOf(view).failedSegments.map((segment) => ({ view, ...segment })),
   );
-  return [...groupBy(reports, (report) => report.name)].map(([segment, parts]) => ({
+  return [...Map.groupBy(reports, (report) => report.name)].map(([segment, parts]) => ({
     severity: 'problem',
     kind: 'segment_failed',
     message:
@@ -156,7 +157,7 @@ function folds(members: Members, name: NameNodes): Finding[] {
       })),
     ];
   });
-  return [...groupBy(reports, ({ text }) => text)].map(([text, parts]) => ({
+  return [...Map.groupBy(reports, ({ text }) => text)].map(([text, parts]) => ({
     severity: 'warning',
     kind: parts[0]!.kind,
     message: `on ${name(parts.map(({ view }) => view))}, ${text}`,
@@ -165,7 +166,7 @@ function folds(members: Members, name: NameNodes): Finding[] {
 
 function replaced(members: Members, name: NameNodes): Finding[] {
   const replacing = members.filter((view) => statusOf(view).losses.length > 0);
-  return [...groupBy(replacing, (view) => lossesText(statusOf(view).losses))].map(([text, some]) => ({
+  return [...Map.groupBy(replacing, (view) => lossesText(statusOf(view).losses))].map(([text, some]) => ({
     severity: 'warning',
     kind: 'customer_replaced',
     message: `the model of ${name(some)} ${text}`,

@@ -1,5 +1,4 @@
 import type { PartitionView } from '../../client/admin-types.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import type { ClusterStatus } from './cluster-status.js';
 
 /** Partitions with the same leader, voters and learners. */
@@ -15,7 +14,7 @@ export interface PartitionGroup {
 /** Returns the groups in the order of their first partitions. */
 export function partitionGroups({ partitions, members }: ClusterStatus): PartitionGroup[] {
   const lags = lagByPartition(members);
-  const groups = groupBy(partitions, (row) =>
+  const groups = Map.groupBy(partitions, (row) =>
     JSON.stringify([row.leaderNodeId ?? '', holders(row, 'voter'), holders(row, 'learner')]),
   );
   return [...groups.values()].map((rows) => {

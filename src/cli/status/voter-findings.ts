@@ -2,7 +2,6 @@
 import type { PartitionView } from '../../client/admin-types.js';
 import { voterCountOf } from '../../core/cluster/placement.js';
 import { shortId } from '../../core/short-id.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { counted } from '../../lib/text/printable.js';
 import { type ClusterStatus, isSick, type MemberStatusView } from './cluster-status.js';
 import type { Finding } from './finding.js';
@@ -55,7 +54,7 @@ export function voters(status: ClusterStatus): Finding[] {
   const possible = votersPossible(status);
   // Only a leader announces a partition's replicas, so none are known until there has been one.
   const known = status.partitions.filter(({ replicas }) => replicas.length > 0);
-  const counts = [...groupBy(known, (row) => currentVoters(row).length)]
+  const counts = [...Map.groupBy(known, (row) => currentVoters(row).length)]
     .toSorted(([a], [b]) => a - b)
     .flatMap(([count, rows]): Finding[] => {
       const numbers = rows.map((row) => row.partition);

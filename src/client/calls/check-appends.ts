@@ -3,7 +3,6 @@ import type * as domain from '../../core/append-checks.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { mapInBatches } from '../../lib/async/batches.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { type BatchItem, batchesOf } from '../transport/batches.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
@@ -46,7 +45,7 @@ export async function checkAppends(
     const retryFrom = batch.findIndex(({ at }) => isRetryable(checks[at]!));
     if (retryFrom > 0) await send(batch.slice(retryFrom), false);
   };
-  const streams = groupBy([...encodedItems(items, [...items.keys()], refuse)], ({ at, customerId }) =>
+  const streams = Map.groupBy([...encodedItems(items, [...items.keys()], refuse)], ({ at, customerId }) =>
     JSON.stringify([customerId, items[at]!.aggregate || 'customer']),
   );
   await mapInBatches([...streams.values()], STREAMS_AT_ONCE_MAX, async (own) => {

@@ -17,7 +17,6 @@ import { withdrawalsIn } from '../../core/shop/profile/due-consents.js';
 import type { StoredProfile } from '../../core/shop/profile/facts.js';
 import { WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import type { Withdrawal } from '../../core/shop/suppression.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { within } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { waitingForLeader } from '../base/patient-calls.js';
@@ -216,7 +215,7 @@ export class RemovalCleanup {
       const groupOf = groupsOf(linksOf(isWhole ? others : customers));
       const isPartner = ({ links }: (typeof others)[number]) =>
         links.some((half) => half.customerId === customerId);
-      return [...groupBy(others, (one) => groupOf(one.customerId)).values()].map((side) => {
+      return [...Map.groupBy(others, (one) => groupOf(one.customerId)).values()].map((side) => {
         // A device without a profile has no consent to end, and nothing to be mailed at.
         const kept = side.filter(
           (one) => profiledIds.includes(one.customerId) || (isKnown(one) && isPartner(one)),

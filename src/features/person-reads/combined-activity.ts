@@ -6,7 +6,6 @@ import {
   type ActivityState,
   type EventTypeActivity,
 } from '../../core/shop/activity.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 
 type Counts = Omit<ActivityState, 'types'>;
 
@@ -23,7 +22,7 @@ export function combinedActivity(states: readonly ActivityState[]): ActivityStat
   const entries = states
     .flatMap((state) => Object.entries(state.types).map(([type, entry]) => ({ type, entry, state })))
     .sort((one, other) => one.entry.firstAtMs - other.entry.firstAtMs);
-  const byType = groupBy(entries, ({ type }) => type);
+  const byType = Map.groupBy(entries, ({ type }) => type);
   const total = sumOf(states);
   const isComplete = entries.reduce((sum, { entry }) => sum + entry.events, 0) === total.events;
   if (!isComplete || byType.size > ACTIVITY_STATE_LIMITS.typesMax) return undefined;

@@ -6,7 +6,6 @@ import type { ListedRefusal } from '../../core/shop/people.js';
 import { isMergedInto, mayHaveCopies } from '../../core/shop/sales/copies-of-other-sources.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { orderKey } from '../../core/shop/sales/payment-references.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { HOLDERS_PER_KEY_MAX, hasBuiltInIndex } from '../base/find-customers-by-index.js';
 import { waitingForIndexes } from '../base/patient-calls.js';
 import { findAll } from '../base/reserved-streams.js';
@@ -71,7 +70,7 @@ async function rowsOf(
     let byKey = cache.get(id);
     if (byKey === undefined) {
       const entries = await entriesHeldBy(services, id, context);
-      byKey = groupBy(entries, (entry) => entry.key);
+      byKey = Map.groupBy(entries, (entry) => entry.key);
       cache.set(id, byKey, { size: entries.length + 1 });
     }
     held.set(id, byKey.get(key) ?? []);

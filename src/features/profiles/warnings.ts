@@ -7,7 +7,6 @@ import { BOUNDED_PARTS } from '../../core/shop/profile/full-state.js';
 import type { FieldNotice } from '../../core/shop/profile/redacted-fields.js';
 import { STATED_TAGS_MAX } from '../../core/shop/profile/tags.js';
 import { TRAITS_BYTES_MAX, TRAITS_MAX } from '../../core/shop/profile/traits.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { shorten } from '../../lib/text/shorten.js';
 
 const NAMED_FIELDS_MAX = 10;
@@ -86,7 +85,7 @@ function sentenceOf(cause: string, paths: readonly string[]): string {
 }
 
 export function noticeWarnings(doubts: readonly (ConsentDoubt | FieldNotice)[]): FieldWarning[] {
-  return [...groupBy(doubts, ({ code }) => code)].flatMap(([code, same]) =>
+  return [...Map.groupBy(doubts, ({ code }) => code)].flatMap(([code, same]) =>
     fieldWarning(
       code,
       same.map(({ path }) => path),

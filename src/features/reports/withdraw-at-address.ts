@@ -13,7 +13,6 @@ import { WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import { OTHER_CUSTOMERS_TEXT } from '../../core/shop/reports.js';
 import { mapInBatches } from '../../lib/async/batches.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { isUnreachable, searchProfiles } from '../base/find-customers-by-index.js';
 import { currentCustomer } from '../base/read-built-in-customer.js';
 import { addressHistories } from '../identity/address-history.js';
@@ -146,7 +145,7 @@ export async function warnOfSharedAddress(
   });
   const own = await profileOf(customerId);
   const kept: { id: string; purpose: string }[] = [];
-  for (const [kind, ofChannel] of groupBy(purposes, channelOf)) {
+  for (const [kind, ofChannel] of Map.groupBy(purposes, channelOf)) {
     const address = { kind, value: addressIn(own, kind) };
     if (isJunk(address)) continue;
     const found = await othersAt(parts, address, customerId, CHECKED_CUSTOMERS_MAX, context).catch(

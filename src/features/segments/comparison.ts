@@ -5,7 +5,6 @@ import { fieldOf, type ValuePath } from '../../core/model/json-value.js';
 import type { Comparison } from '../../core/shop/segments.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../../core/undated-time.js';
 import { flatMap } from '../../lib/collections/flat-map.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { momentText } from '../../lib/time/moment.js';
 import { crossingsOf, isRelative, type RelativeTime } from './time-operands.js';
 import {
@@ -193,7 +192,7 @@ function treeOf(filters: readonly Filter[], depth: number): FilterTree {
   return {
     matchers: filters.filter(({ path }) => path.length === depth).map(({ matcher }) => matcher),
     fields: Array.from(
-      groupBy(deeper, ({ path }) => path[depth]!),
+      Map.groupBy(deeper, ({ path }) => path[depth]!),
       ([name, own]) => [name, treeOf(own, depth + 1)],
     ),
   };

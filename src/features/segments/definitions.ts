@@ -9,7 +9,6 @@ import { stateOf } from '../../core/model/stored-json.js';
 import { newestShape } from '../../core/model/upcast.js';
 import { AttemptBudget, untilDecided } from '../../core/retry-budget.js';
 import { byName } from '../../lib/collections/by-name.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { type Cancel, type Clock, wallMsOf } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
@@ -271,7 +270,10 @@ function relevanceOf(predicates: readonly Predicate[], model: Model): Definition
     }
   const leaves = predicates.flatMap(leavesOf);
   const wholeTypes = new Set(leaves.flatMap((leaf) => (isAdditive(leaf) ? [] : leaf.aggregate.type)));
-  const additive = groupBy(leaves.filter(isAdditive), ({ aggregate, type }) => `${aggregate.type} ${type}`);
+  const additive = Map.groupBy(
+    leaves.filter(isAdditive),
+    ({ aggregate, type }) => `${aggregate.type} ${type}`,
+  );
   const newest = newestShape(model);
   return (event, nowMs) => {
     if (wholeTypes.has(event.aggregateType)) return true;

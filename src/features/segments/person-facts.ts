@@ -3,7 +3,6 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { MembershipState } from '../../core/model/segment-events.js';
 import type { OrderSums, SalesView } from '../../core/shop/sales/sales-view.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { MissingFact } from '../base/reading/missing-fact.js';
 import type { Revised } from '../base/reserved-streams.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
@@ -51,7 +50,7 @@ export interface EarlierMoment {
 export function partsAt(customers: readonly CustomerIdentity[], { timeMs, isParted }: EarlierMoment) {
   if (!isParted || customers.length === 1) return [undefined];
   const groupOf = groupsOf(linksOf(customers).filter(({ atMs }) => atMs <= timeMs));
-  const parts = [...groupBy(customers, ({ customerId }) => groupOf(customerId)).values()];
+  const parts = [...Map.groupBy(customers, ({ customerId }) => groupOf(customerId)).values()];
   return parts.length === 1 ? [undefined] : parts;
 }
 

@@ -7,7 +7,6 @@ import { isUndeclaredHistory, type SegmentUse } from '../../core/shop/history.js
 import type { IdentifyRequest } from '../../core/shop/people.js';
 import type { WriteKey } from '../../core/shop/write-keys.js';
 import { hexText } from '../../lib/binary/bytes.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { InnerContext } from '../base/reserved-streams.js';
@@ -118,7 +117,7 @@ export class MessageGroup {
         ({ tracked: { message } }) => message.userId && message.anonymousId && message.messageId,
       );
       await this.#forEach(
-        groupBy(ofUsers, ({ tracked }) => tracked.message.anonymousId!),
+        Map.groupBy(ofUsers, ({ tracked }) => tracked.message.anonymousId!),
         (same) => this.#findRetries(same),
       );
     }
@@ -204,13 +203,13 @@ export class MessageGroup {
     // Write refunds and cancellations last. They need their order, which may go to another customer of the person.
     for (const some of inPhases(identified, ({ tracked }) => (followsOrders(tracked) ? 1 : 0)))
       await this.#forEach(
-        groupBy(some, ({ recipient }) => recipient!.customerId),
+        Map.groupBy(some, ({ recipient }) => recipient!.customerId),
         (own) => this.#write(round, own),
       );
   }
 
   async #identifyAll(round: GuardedRound, items: readonly Item[]): Promise<void> {
-    const byDevice = groupBy(items, ({ tracked }) => tracked.message.anonymousId);
+    const byDevice = Map.groupBy(items, ({ tracked }) => tracked.message.anonymousId);
     byDevice.delete(undefined);
     const contested = [...byDevice.values()].filter(hasGuestAndUser);
     if (contested.length > 0) await this.#slice.map(contested, (same) => this.#identifyInTurn(round, same));
@@ -218,7 +217,7 @@ export class MessageGroup {
     const rest = items.filter((item) => !done.has(item));
     for (const some of inPhases(rest, ({ tracked }) => turnOf(tracked)))
       await this.#forEach(
-        groupBy(some, ({ sender }) => sender),
+        Map.groupBy(some, ({ sender }) => sender),
         (same) => this.#identify(round, same),
       );
   }
@@ -250,7 +249,7 @@ export class MessageGroup {
 
   /** Identifies one device's senders in order, because the links depend on whether a guest or a user came first. */
   async #identifyInTurn(round: GuardedRound, items: readonly Item[]): Promise<void> {
-    for (const same of groupBy(items, ({ sender, tracked }) => `${turnOf(tracked)} ${sender}`).values())
+    for (const same of Map.groupBy(items, ({ sender, tracked }) => `${turnOf(tracked)} ${sender}`).values())
       if (same.some((item) => this.#isOpen(item))) await this.#identify(round, same);
   }
 

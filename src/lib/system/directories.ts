@@ -89,14 +89,11 @@ export async function writeDurably(
   await syncDirectory(dirname(file));
 }
 
-/**
- * Returns 0 if the disk is gone. The system counts blocks in `frsize`, which Node.js 20 does not report. Where `bsize`
- * is larger, as in a bind mount of Docker Desktop, the result is too large (docs/reference/operations.md#docker).
- */
+/** Returns 0 if the disk is gone. Blocks are counted in `frsize`. `bsize` can be larger, as with Docker Desktop. */
 export function freeBytesOf(directory: string): number {
   try {
-    const { bavail, bsize } = statfsSync(directory);
-    return bavail * bsize;
+    const { bavail, frsize } = statfsSync(directory);
+    return bavail * frsize;
   } catch {
     return 0;
   }

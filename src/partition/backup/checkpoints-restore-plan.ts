@@ -12,7 +12,6 @@ import {
 import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
 import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.js';
 import { hasBrokenPool } from '../../core/stream/total-pools.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { checkpointIdOf, consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
 import { type Derived, definitionOf } from '../views/derive-step.js';
 
@@ -60,7 +59,7 @@ export class CheckpointsPlan {
     this.targetViews = new Map(views.map((view) => [view.id, view]));
     // Keep a view that the target's model has in no version, as a node does that starts without its model file.
     const names = new Set(views.map(withoutVersion));
-    this.views = [...groupBy(listed, ({ id }) => id)].flatMap(
+    this.views = [...Map.groupBy(listed, ({ id }) => id)].flatMap(
       ([id, [own]]) => this.targetViews.get(id) ?? (names.has(withoutVersion(own!)) ? [] : own!),
     );
     this.#partlyDropped = new Set(
@@ -68,7 +67,7 @@ export class CheckpointsPlan {
     );
     const named = parts.flatMap((part) => [...consumersIn(part).keys()].map((name) => ({ name, part })));
     this.consumerParts = new Map(
-      [...groupBy(named, ({ name }) => name)].map(([name, all]) => [name, all.map(({ part }) => part)]),
+      [...Map.groupBy(named, ({ name }) => name)].map(([name, all]) => [name, all.map(({ part }) => part)]),
     );
   }
 
@@ -91,7 +90,7 @@ export class CheckpointsPlan {
     const relevant = held.filter(
       (one) => this.targetViews.has(one.id) || !continued.has(withoutVersion(one)),
     );
-    return new Map([...groupBy(relevant, ({ id }) => id)].map(([id, all]) => [id, this.fateOf(all)]));
+    return new Map([...Map.groupBy(relevant, ({ id }) => id)].map(([id, all]) => [id, this.fateOf(all)]));
   }
 
   /** Whether the rows that a part has of a view or consumer are restored. */
@@ -241,7 +240,7 @@ function isPartlyDropped(id: string, parts: readonly ListedPart[]): boolean {
 }
 
 function consumersIn({ keepers }: ListedPart): Map<string, BackedUpCheckpoint[]> {
-  return groupBy(
+  return Map.groupBy(
     keepers.filter((checkpoint) => !isView(checkpoint)),
     (checkpoint) => consumerOf(checkpoint)!,
   );

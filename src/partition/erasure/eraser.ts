@@ -6,7 +6,6 @@ import {
   NO_DEADLINE,
   timeOfErasure,
 } from '../../codec/rows.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import type { Digest } from '../../ports/digest.js';
 import type { ByteRange, PartitionScope, Row, RowBatch } from '../partition-scope.js';
 import { customerDigest, hashOf, parseDigestKey, parseStreamKey, type SlotKeys } from '../rows/keys.js';
@@ -172,7 +171,7 @@ export class Eraser {
   private async deleteRows(scope: PartitionScope, erasures: readonly Erasure[]): Promise<void> {
     // A customer has few values, so the removal itself has deleted them.
     const ofStreams = erasures.filter((erasure) => !isOfValues(erasure) && !isOfRedaction(erasure));
-    const byHash = groupBy(ofStreams, ({ hash }) => hash);
+    const byHash = Map.groupBy(ofStreams, ({ hash }) => hash);
     for (const kind of STREAM_ROW_KINDS) {
       await deleteRowsOfHashes(
         scope,

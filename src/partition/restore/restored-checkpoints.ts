@@ -19,7 +19,6 @@ import type { CheckpointChange, SetEntry } from '../../core/stream/log-entry.js'
 import { headOf, type StreamHead } from '../../core/stream/records.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { customerOfTotal } from '../backup/scrub-checkpoints.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
 import type { PartitionCopy } from '../partition-copy.js';
@@ -82,7 +81,7 @@ export class RestoredCheckpoints {
     if (dropped.length > 0)
       await propose({ keepers: [], cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }), dropped });
     const added = wanted.filter((one) => !known.some((record) => isSame(one, record)));
-    for (const group of groupBy(added, ({ cursor }) => latin1Text(cursor)).values())
+    for (const group of Map.groupBy(added, ({ cursor }) => latin1Text(cursor)).values())
       await propose({
         keepers: group.map((one) =>
           changeOf(one, hasSharedTotals(one) && this.#keepsCounts() ? { isRestored: true } : {}),

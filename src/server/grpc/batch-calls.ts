@@ -14,7 +14,6 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { callerCancelled } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Clock } from '../../ports/clock.js';
@@ -98,7 +97,7 @@ export function appendBatch(
  * change or a full mailbox may empty, and a later append would then overtake one that waits or was refused.
  */
 function stepsOf(appends: readonly OrError<AppendRequest>[]): number[][] {
-  const byCustomer = groupBy([...appends.keys()], (at) => {
+  const byCustomer = Map.groupBy([...appends.keys()], (at) => {
     const request = appends[at]!;
     return request instanceof RingfoldError ? '' : request.customerId;
   });
@@ -184,7 +183,7 @@ export async function restoreAll(
   context: CallContext,
 ): Promise<OrError<RestoreResult>[]> {
   const results: OrError<RestoreResult>[] = [];
-  const places = groupBy([...histories.keys()], (at) => hashOf(histories[at]!));
+  const places = Map.groupBy([...histories.keys()], (at) => hashOf(histories[at]!));
   const restoreHash = async (own: readonly number[]) => {
     const outcomes: OrError<RestoreResult>[] = [];
     let failure: RingfoldError | undefined;

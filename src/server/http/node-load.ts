@@ -1,6 +1,5 @@
 /** Reads the console's figures from the node's metrics, so that the console and Prometheus cannot disagree. */
 import { CALLS } from '../../api/calls.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { Durations, Load } from './schemas.js';
 
@@ -17,7 +16,7 @@ interface Sample {
 export function loadIn(text: string): Omit<Load, 'atMs'> {
   const { appendSeconds, lookupSeconds, callSeconds, calls } = NODE_METRICS;
   const bucketsOf = ({ name }: { name: string }) => samplesIn(text, `${name}_bucket`);
-  const byCall = (samples: Sample[]) => groupBy(samples, ({ labels }) => labels.call!);
+  const byCall = (samples: Sample[]) => Map.groupBy(samples, ({ labels }) => labels.call!);
   const results = byCall(samplesIn(text, calls.name));
   return {
     appends: durationsOf(bucketsOf(appendSeconds)),

@@ -5,7 +5,6 @@ import type { KeyPage } from '../../core/key-pages.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { selectKeys } from '../../core/model/ordered-key.js';
 import { onAbort } from '../../lib/async/on-abort.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
@@ -92,7 +91,7 @@ export class Gathering {
     const { engine, owners } = this.#parts;
     const { ownership } = engine;
     const { map } = ownership;
-    for (const [nodeId, own] of groupBy(this.#withoutDown(partitions), (one) => ownership.ownerOf(one))) {
+    for (const [nodeId, own] of Map.groupBy(this.#withoutDown(partitions), (one) => ownership.ownerOf(one))) {
       if (
         nodeId !== undefined &&
         this.#coverage === 'reachable' &&

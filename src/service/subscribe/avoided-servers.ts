@@ -1,4 +1,3 @@
-import { groupBy } from '../../lib/collections/group-by.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 
 /** How long a node that failed to serve a partition is avoided. The time doubles with each failure. */
@@ -36,7 +35,7 @@ export class AvoidedServers {
   add(partitions: readonly number[], nodeId: string): void {
     const nowMs = this.clock.monotonicMs();
     const failures = partitions.map((number) => this.recordFailure(`${number} ${nodeId}`, nowMs));
-    for (const [delayMs, together] of groupBy(failures, (failure) => failure.delayMs))
+    for (const [delayMs, together] of Map.groupBy(failures, (failure) => failure.delayMs))
       this.endAfter(delayMs, together);
   }
 

@@ -2,7 +2,6 @@ import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext, SubscribeRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { PartitionMap } from '../../core/partition-map.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { sleep } from '../../ports/clock.js';
 import { DAMAGE_CODES } from './blamed-partitions.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';
@@ -89,7 +88,7 @@ export class LeaderIndexes {
 
   private ask(numbers: readonly number[]): void {
     const { ownership, nodeId: ownNodeId } = this.routes.engine;
-    for (const [nodeId, led] of groupBy(numbers, (number) => ownership.ownerOf(number)!)) {
+    for (const [nodeId, led] of Map.groupBy(numbers, (number) => ownership.ownerOf(number)!)) {
       // Ask local partitions one by one. That costs nothing, and a slow one then delays no other.
       const requests = nodeId === ownNodeId ? led.map((number) => [number]) : [led];
       for (const request of requests) this.askOne(nodeId, request);

@@ -2,7 +2,6 @@ import { decodeCursor, encodeCheckpoint, encodeCursor } from '../../codec/checkp
 import type { CallContext, SubscribeRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { WakeUp } from '../../lib/async/wake-up.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { AvoidedServers } from './avoided-servers.js';
 import { blamedOf, DAMAGE_CODES } from './blamed-partitions.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';
@@ -167,7 +166,7 @@ export class SubscriptionSources {
       });
       if (!isBest) this.drop(source);
     }
-    for (const some of groupBy(this.sources, ({ nodeId }) => nodeId).values()) this.mergeStreams(some);
+    for (const some of Map.groupBy(this.sources, ({ nodeId }) => nodeId).values()) this.mergeStreams(some);
     this.divide();
     const parts = new Map<string, number[]>();
     for (const number of this.resting.keys()) {

@@ -1,7 +1,6 @@
 /** Finds the items of an edited Shopify order, whose `quantity` still includes removed items. Refunded items stay. */
 import Big from 'big.js';
 import { isEmptied, type OrderMoney } from '../../core/shop/order-money.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { type MappedRecord, sumOf } from '../mapped-record.js';
 import { roundedMoneyOf } from '../minor-units.js';
 import { itemsOfRows, quantityIn, type ShopItem } from './shop-order.js';
@@ -55,7 +54,7 @@ function remainingItems(record: MappedRecord, currency: string, figures: Shopify
   const hasIds = removedLines.length > 0 && removedLines.every(({ itemId }) => itemId !== undefined);
   const isListed = (hasIds && record.hasColumn('itemId')) || isEmptied(figures);
   const goneById = new Map<string | undefined, number>();
-  for (const [id, lines] of groupBy(removedLines, ({ itemId }) => itemId))
+  for (const [id, lines] of Map.groupBy(removedLines, ({ itemId }) => itemId))
     goneById.set(
       id,
       sumBy(lines, ({ quantity }) => quantity),

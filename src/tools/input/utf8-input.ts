@@ -1,4 +1,4 @@
-// The decoder of Node.js 20 reads € and „ wrongly in Windows-1252.
+// The decoder of Node.js refuses valid text in EUC-KR, Shift_JIS and Big5, and accepts some invalid bytes there.
 import { getBOMEncoding, TextDecoder } from '@exodus/bytes/encoding.js';
 import { RingfoldError } from '../../core/errors.js';
 import { peek } from './decompressed.js';

@@ -9,7 +9,6 @@ import { viewsOf } from '../../core/model/rollout.js';
 import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { Index, Projection } from '../../core/model/view-types.js';
 import type { ViewName } from '../../core/view-builds.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 
 type View = Index | Projection;
 
@@ -36,7 +35,7 @@ export class ViewTrials {
 
   constructor(model: Model, changes: readonly ModelChange[]) {
     const own = viewsOf(model).filter(({ version }) => !isBuiltInViewVersion(version));
-    this.#views = new Map(groupBy(own, ({ aggregateType }) => aggregateType));
+    this.#views = new Map(Map.groupBy(own, ({ aggregateType }) => aggregateType));
     this.#changes = changes;
   }
 

@@ -1,6 +1,5 @@
 import type { DuckDBAppender } from '@duckdb/node-api';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import { counted } from '../../lib/text/printable.js';
 import { appendText, jsonText, type Workspace } from './update-context.js';
 
@@ -26,7 +25,7 @@ export async function loadStates(work: Workspace, hasFolded: boolean): Promise<v
   let count = 0;
   await work.append('states', async (states) => {
     for await (const page of work.pages<[string, string]>(streams)) {
-      const batches = [...groupBy(page, ([, type]) => type)].flatMap(([aggregate, rows]) =>
+      const batches = [...Map.groupBy(page, ([, type]) => type)].flatMap(([aggregate, rows]) =>
         Array.from({ length: Math.ceil(rows.length / BATCH_STATES) }, (_, at) => ({
           aggregate,
           ids: rows.slice(at * BATCH_STATES, (at + 1) * BATCH_STATES).map(([customerId]) => customerId),

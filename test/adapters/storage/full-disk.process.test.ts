@@ -161,8 +161,8 @@ test.for([
   const directory = join(disk, 'store');
   const store = await withDeletedRows(directory);
   // The noise fits into LevelDB's log, but not into a table as well.
-  const { bavail, bsize } = await statfs(disk);
-  await writeFile(join(disk, 'ballast'), Buffer.alloc(bavail * bsize - 1.5 * MIB));
+  const { bavail, frsize } = await statfs(disk);
+  await writeFile(join(disk, 'ballast'), Buffer.alloc(bavail * frsize - 1.5 * MIB));
 
   const compacting = store.compact(ALL_KEYS);
   while (!(await readFile(join(directory, 'LOG'), 'latin1')).includes('Compacting'));

@@ -6,7 +6,6 @@ import { equalKeyRanges } from '../../../src/core/key-range.js';
 import { customer, defineIndex } from '../../../src/core/model/index.js';
 import { encodeKey } from '../../../src/core/model/ordered-key.js';
 import { PartitionMap } from '../../../src/core/partition-map.js';
-import { groupBy } from '../../../src/lib/collections/group-by.js';
 import { ClashCount } from '../../../src/service/queries/clash-count.js';
 import { ManualClock } from '../../support/manual-clock.js';
 
@@ -60,7 +59,7 @@ it('finds the keys that several customers have, in whichever partitions these ar
         );
         const { count } = counting(partitions, pageRows);
         await count.refresh();
-        const shared = [...groupBy(unique, ({ key }) => key)]
+        const shared = [...Map.groupBy(unique, ({ key }) => key)]
           .filter(([, { length }]) => length > 1)
           .map(([key]) => key);
         const found = count.latest.get(login)!;

@@ -62,7 +62,6 @@ export async function startMinio(): Promise<Minio> {
   });
   const exited = once(server, 'exit');
   const endpoint = `http://127.0.0.1:${port}`;
-  process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = 'true';
   const client = new S3Client({
     endpoint,
     region: MINIO_REGION,

@@ -12,7 +12,6 @@
 
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { writeDurably } from '../../../lib/system/directories.js';
 import { StoreError } from '../../../ports/key-value-store.js';
 import { logOf, varint } from '../encodings.js';
@@ -66,7 +65,7 @@ async function repair(directory: string, live: LiveFiles, listener?: RepairListe
     readBytes += table.sizeBytes;
     return readVersions(join(directory, name), table);
   };
-  const levels = groupBy(tables, ({ level }) => level);
+  const levels = Map.groupBy(tables, ({ level }) => level);
   const sorted = [...levels].filter(([level]) => level > 0);
   const rows = await findEndangeredRows(sorted.map(([, ofLevel]) => new LevelCursor(ofLevel, read)));
   if (rows.size === 0) return;

@@ -1,5 +1,4 @@
 /** Turns the changed fields of a profile into events, and into times for `$profile`. */
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { DELETED_EMAIL } from '../customer-profile.js';
 import { type Fact, type StatedTimes, type StoredFact, timeKeyOf } from './facts.js';
 
@@ -39,7 +38,7 @@ export function eventsOf(facts: readonly NewFact[]): ProfileEvent[] {
     occurredAtMs: fact.eventAtMs,
   });
   const ofKind = (kind: Fact['kind']) => facts.filter((fact) => fact.kind === kind);
-  const traits = [...groupBy(ofKind('traits'), ({ eventAtMs }) => eventAtMs).values()];
+  const traits = [...Map.groupBy(ofKind('traits'), ({ eventAtMs }) => eventAtMs).values()];
   return [
     ...ofKind('contact').map((fact) =>
       eventOf(fact, { [fact.name]: fact.value ?? (fact.name === 'email' ? DELETED_EMAIL : null) }),

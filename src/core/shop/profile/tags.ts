@@ -2,7 +2,6 @@
  * Decides on the tags from dated lists and webhooks. Each list's latest statement says whether that list sets a tag. A
  * customer has the tag while any list or a program sets it. docs/reference/profiles.md states the rule.
  */
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { FoldedEvent } from '../../model/aggregate.js';
 import { UNDATED_AT_MS } from '../../undated-time.js';
 import { eventFieldsOf } from '../event-fields.js';
@@ -175,7 +174,7 @@ class TagHistory {
           })),
       )
       .sort((one, other) => one.occurredAtMs - other.occurredAtMs);
-    this.#byTag = groupBy(this.#events, ({ tag }) => tag);
+    this.#byTag = Map.groupBy(this.#events, ({ tag }) => tag);
   }
 
   get tags(): string[] {

@@ -1,7 +1,6 @@
 /** Computes the amounts that a sale should add to the customer's sums, from what all its sources have stated. */
 
 import { flatMap } from '../../../lib/collections/flat-map.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { Money } from '../customer-events.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import {
@@ -104,7 +103,7 @@ export function moneyBalanceOf(
   const stating = hasOwn ? entries : entries.filter((entry) => !isManual(entry));
   const additional = additionalMoney(stating, values);
   const included = additional.length === 0 ? stating : stating.filter((entry) => !additional.includes(entry));
-  const sourceGroups = [...groupBy(included, sourceGroupOf).values()];
+  const sourceGroups = [...Map.groupBy(included, sourceGroupOf).values()];
   const payments = ofKind(ofSale, 'payment');
   const sums = sourceGroups
     .map((own) => sumsOfSourceGroup(own, values, payments))
@@ -154,7 +153,9 @@ function additionalMoney(entries: readonly LedgerEntry[], values: readonly Order
     !areEqual(stated, all) &&
     (placed.count === 0 ||
       plus(stated, added).amounts.every((sum) => sum.amountMinor <= minorIn(placed, sum.currency)));
-  return [...groupBy(others, sourceGroupOf).values()].every((own) => hasRoom(sumsOfSourceGroup(own, values)))
+  return [...Map.groupBy(others, sourceGroupOf).values()].every((own) =>
+    hasRoom(sumsOfSourceGroup(own, values)),
+  )
     ? additional
     : [];
 }

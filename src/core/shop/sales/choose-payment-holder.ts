@@ -1,5 +1,4 @@
 /** Chooses the customer for whom a payment provider's charge counts. */
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { isActive, isCharge, type LedgerEntry, referenceName } from './ledger-entry.js';
 import { areOtherShops, placesOrder } from './match-orders.js';
 import { mayPay } from './match-payments.js';
@@ -19,7 +18,7 @@ export function chargesIn({ entries }: Holding): LedgerEntry[][] {
         one.source === entry.source &&
         (shares(one.references, entry.references) || entry.sameAs.includes(one.id)),
     );
-  return [...groupBy([...new Set([...payments, ...all])], (entry) => paymentOf(entry) ?? entry).values()];
+  return [...Map.groupBy([...new Set([...payments, ...all])], (entry) => paymentOf(entry) ?? entry).values()];
 }
 
 export function isSameCharge(one: LedgerEntry, other: LedgerEntry): boolean {

@@ -3,7 +3,6 @@
  * Otherwise they need the same number, must pass `mayBeCopies`, and must have the same shop, a total that both have had
  * at some time, or times within two days.
  */
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { sorted } from '../../../lib/collections/sorted.js';
 import { isShop } from '../vendors.js';
 import { isAdHoc, isManual, type LedgerEntry, timeApartMs } from './ledger-entry.js';
@@ -274,7 +273,7 @@ function copiesUndoneByHand(entries: readonly LedgerEntry[]): Set<LedgerEntry> {
     mayBeCopies(one, other) || isSameById(one, other);
   // The numbers of a renumbered order form one group.
   const ids = new Map(entries.flatMap(({ key, internalId }) => (internalId ? [[key, internalId]] : [])));
-  for (const own of groupBy(
+  for (const own of Map.groupBy(
     entries,
     ({ customerId, key }) => `${ids.get(key) ?? key}\0${customerId}`,
   ).values()) {

@@ -1,6 +1,5 @@
 /** Decides which payments and refunds belong together, and to which orders. */
 import { flatMap } from '../../../lib/collections/flat-map.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { sorted } from '../../../lib/collections/sorted.js';
 import { ENTRIES_PER_REFERENCE_MAX, momentKey } from './entry-index.js';
 import {
@@ -41,16 +40,16 @@ export function salesOf(unsorted: readonly LedgerEntry[]): Sale[] {
   joinCharges(charges, orders, sets);
   const deleted = orders.all.filter(isDeletedOrder);
   if (charges.length > 0) joinReplacements(deleted, orders, sets);
-  const byId = groupBy(entries, ({ id, customerId }) => id + customerId);
+  const byId = Map.groupBy(entries, ({ id, customerId }) => id + customerId);
   for (const entry of entries)
     for (const id of entry.sameAs) sets.join([entry, ...(byId.get(id + entry.customerId) ?? [])]);
   // A sale's first order gets the money that names no order, so deleted orders come last.
-  const ordersBySet = groupBy(
+  const ordersBySet = Map.groupBy(
     [...orders.all.filter((order) => !isDeletedOrder(order)), ...deleted],
     (order) => sets.find(order),
   );
   return Array.from(
-    groupBy(entries, (entry) => sets.find(entry)),
+    Map.groupBy(entries, (entry) => sets.find(entry)),
     ([set, own]) => ({ orders: ordersBySet.get(set) ?? [], entries: own }),
   );
 }
@@ -80,7 +79,7 @@ function needsEvidence(entry: LedgerEntry): boolean {
 }
 
 function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: DisjointSets): void {
-  for (const same of groupBy(charges, (one) =>
+  for (const same of Map.groupBy(charges, (one) =>
     isAdHoc(one) ? (momentKey(one) ?? one) : one.source + one.id,
   ).values())
     sets.join(same);
@@ -89,7 +88,7 @@ function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: Disj
   for (const [reference, same] of byReference(charges)) {
     const nameOf = (one: LedgerEntry) =>
       `${referenceName(one, reference)}\0${isUnique(reference) ? '' : one.source}`;
-    const [first = [], ...others] = groupBy(same.filter(isCharge), nameOf).values();
+    const [first = [], ...others] = Map.groupBy(same.filter(isCharge), nameOf).values();
     sets.join([
       ...first,
       ...same.filter((one) => !isCharge(one) && (first.length > 0 || one.key === undefined)),
@@ -97,11 +96,11 @@ function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: Disj
     for (const other of others) sets.join(other);
   }
   const ofOrders = byReference(flatMap(orders.all, ({ entries }) => entries));
-  const ofStream = groupBy(
+  const ofStream = Map.groupBy(
     flatMap(orders.all, ({ entries }) => entries),
     ({ id, customerId }) => id + customerId,
   );
-  for (const charge of groupBy(charges, (entry) => sets.find(entry)).values()) {
+  for (const charge of Map.groupBy(charges, (entry) => sets.find(entry)).values()) {
     const payment = charge.find(({ kind, move }) => kind === 'payment' && move !== 'out') ?? charge[0]!;
     const linked = charge.flatMap(({ sameAs, customerId }) =>
       sameAs.flatMap((id) => ofStream.get(id + customerId) ?? []),
@@ -129,7 +128,7 @@ export function mayPay(charge: LedgerEntry, ofOrder: LedgerEntry): boolean {
 function byReference(entries: readonly LedgerEntry[]): Map<string, LedgerEntry[]> {
   const pairs = flatMap(entries, (entry) => entry.references.map((reference) => ({ reference, entry })));
   const sharing = new Map<string, LedgerEntry[]>();
-  for (const [reference, same] of groupBy(pairs, ({ reference }) => reference))
+  for (const [reference, same] of Map.groupBy(pairs, ({ reference }) => reference))
     if (same.length <= ENTRIES_PER_REFERENCE_MAX)
       sharing.set(
         reference,

@@ -1,7 +1,6 @@
 /** What an order and its cancellation are worth, given all entries about them. */
 
 import { flatMap } from '../../../lib/collections/flat-map.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { sorted } from '../../../lib/collections/sorted.js';
 import type { OrderItem } from '../customer-events.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
@@ -151,7 +150,7 @@ export function itemsEventOf({ order, winner }: OrderValue): SaleEvent | undefin
   );
   if (events.length < 2) return events[0];
   const lasts = Array.from(
-    groupBy(events, ({ customerId }) => customerId).values(),
+    Map.groupBy(events, ({ customerId }) => customerId).values(),
     (own) => best(own, ({ revision }) => [revision])!,
   );
   return best(lasts, (event) => [

@@ -1,7 +1,6 @@
 /** What readers take from a ledger: the orders with their sums, and the events that count for a person. */
 
 import { flatMap } from '../../../lib/collections/flat-map.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { type Balance, balancesOf, countedBalancesOf, moneyBalanceOf, ofKind } from './balances.js';
 import { differenceEvents, placedEventsOf } from './balancing-events.js';
 import type { Ledger } from './ledger.js';
@@ -143,15 +142,15 @@ function selectionOf(balance: Balance): Pick<SalesView, 'surplus' | 'adjustments
   const all = eventsOf(entries);
   const lackOf = (events: readonly SaleEvent[]) => minus(target, total(events.map(effectOf)));
   const byStream = (events: readonly SaleEvent[]) => [
-    ...groupBy(events, ({ customerId }) => customerId).values(),
+    ...Map.groupBy(events, ({ customerId }) => customerId).values(),
   ];
   const holderIds = new Set(value?.order.placings.map(({ customerId }) => customerId));
   const streams = byStream(all);
   const ofOthers = all.filter(({ customerId }) => !holderIds.has(customerId));
   const withoutRepeats = (events: readonly SaleEvent[]) =>
-    [...groupBy(events, (event) => event.type + JSON.stringify(effectOf(event).amounts)).values()].flatMap(
-      (equal) => best(byStream(equal), ({ length }) => [length])!,
-    );
+    [
+      ...Map.groupBy(events, (event) => event.type + JSON.stringify(effectOf(event).amounts)).values(),
+    ].flatMap((equal) => best(byStream(equal), ({ length }) => [length])!);
   const completed = streams.map((own) => withoutRepeats([...new Set([...own, ...ofOthers])]));
   // An append without a time must not replace the time that a source has stated.
   const isUndatedAppend = value?.winner?.entrance === 'append' && value.winner.atMs === undefined;

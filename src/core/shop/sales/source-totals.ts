@@ -6,7 +6,6 @@
  * promises no charge event after a failed refund, and a later sum already lacks the refund. A reversal whose charge is
  * unknown is not kept, because it names no customer.
  */
-import { groupBy } from '../../../lib/collections/group-by.js';
 import {
   isActive,
   isAdHoc,
@@ -59,10 +58,10 @@ export function latestOfEach(entries: readonly LedgerEntry[], orders: readonly O
     internalIdOf(same[0]!) === undefined &&
     same.every(({ entrance, customerId }) => entrance === 'file' && customerId === same[0]!.customerId);
   const byId = Array.from(
-    groupBy(present, (one) => `${one.source} ${one.id} ${internalIdOf(one)}`).values(),
+    Map.groupBy(present, (one) => `${one.source} ${one.id} ${internalIdOf(one)}`).values(),
     latestOf,
   );
-  return [...groupBy(byId, nameOf).values()].flatMap((same) => (areLines(same) ? same : latestOf(same)));
+  return [...Map.groupBy(byId, nameOf).values()].flatMap((same) => (areLines(same) ? same : latestOf(same)));
 }
 
 /**
@@ -91,7 +90,7 @@ export function providerSums(entries: readonly LedgerEntry[], payments: readonly
   const running = entries.filter(({ scope }) => scope === 'payment');
   if (running.length === 0) return sumOf(entries);
   const singles = entries.filter(({ scope }) => scope !== 'payment');
-  const parts = groupBy(singles, (single) =>
+  const parts = Map.groupBy(singles, (single) =>
     running.find(({ references }) => shares(references, single.references)),
   );
   const ofPayments = running.map((sum) => refundsOfPayment(sum, parts.get(sum) ?? [], payments));
@@ -184,9 +183,9 @@ export function adHocSums(all: readonly LedgerEntry[], placings: readonly Ledger
     const own = entries.filter(
       ({ customerId, asOfMs }) => customerId === holder || !holders.has(customerId) || asOfMs !== undefined,
     );
-    const equals = groupBy(own, amountName);
+    const equals = Map.groupBy(own, amountName);
     const counted = [...equals.values()].flatMap(
-      (equal) => best([...groupBy(equal, writerOf).values()], ({ length }) => [length])!,
+      (equal) => best([...Map.groupBy(equal, writerOf).values()], ({ length }) => [length])!,
     );
     return total(counted.map(statedBy));
   };
@@ -203,7 +202,7 @@ function amountName({ line, amount }: LedgerEntry): string {
  */
 function withoutDuplicates(entries: readonly LedgerEntry[]): LedgerEntry[] {
   const paired = new Set<LedgerEntry>();
-  return [...groupBy(entries, (entry) => `${amountName(entry)} ${entry.customerId}`).values()].flatMap(
+  return [...Map.groupBy(entries, (entry) => `${amountName(entry)} ${entry.customerId}`).values()].flatMap(
     (equal) => {
       const kept = new Timeline<LedgerEntry>();
       return equal
@@ -235,7 +234,7 @@ function highest(all: readonly Sums[]): Sums {
 }
 
 function highestByCurrency(all: readonly Sums[]): Sums {
-  const byCurrency = groupBy(
+  const byCurrency = Map.groupBy(
     all.flatMap(({ amounts }) => amounts),
     ({ currency }) => currency,
   );

@@ -1,6 +1,5 @@
 /** Reads a stored sale back as a report, so that `planSale` can finish it without its sender. */
 
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { isSameCharge } from './choose-payment-holder.js';
 import { ENTRIES_PER_SALE_MAX } from './decision.js';
 import type { Ledger } from './ledger.js';
@@ -77,7 +76,7 @@ export function statementOf(ledger: Ledger, entry: LedgerEntry): Report {
 /** Whether appended corrections have taken back all sums of a sale. Moving it out would take them back again. */
 export function isTakenBackByHand(ledger: Ledger, step: Step): boolean {
   const entries = entriesOfStep(ledger, step);
-  const kinds = [...groupBy(entries, ({ kind }) => kind).values()];
+  const kinds = [...Map.groupBy(entries, ({ kind }) => kind).values()];
   return entries.some(isManual) && kinds.every((ofKind) => isNothing(countedBy(ofKind)));
 }
 

@@ -1,5 +1,4 @@
 import type { AppendItem, CallOptions } from '../../../client/types.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import { firstRevisionOf, hasUsedId, type NumberedAppend, streamOf } from '../imported-append.js';
 import { lruCache } from '../lru-cache.js';
@@ -67,14 +66,14 @@ export class KnownAppends {
     };
     const undecided = [...repeats.keys()].filter(isUndecided);
     // Check one line per stream first. It is usually the oldest, and if it is still stored, so are the later ones.
-    await ask(Array.from(groupBy(undecided, streamOf).values(), ([first]) => first!));
+    await ask(Array.from(Map.groupBy(undecided, streamOf).values(), ([first]) => first!));
     await ask(undecided.filter(isUndecided));
     return removed;
   }
 
   async #ofExistingStreams(appends: readonly NumberedAppend[]): Promise<NumberedAppend[]> {
     const unknown = appends.filter((append) => !this.#existedBefore.has(streamOf(append)));
-    for (const [aggregate, some] of groupBy(unknown, (append) => append.aggregate)) {
+    for (const [aggregate, some] of Map.groupBy(unknown, (append) => append.aggregate)) {
       const ids = [...new Set(some.map(({ customerId }) => customerId))];
       const lookups = await this.#store.getMany(ids, { ...this.#callOptions, aggregate });
       for (const [at, { status }] of lookups.entries())

@@ -1,6 +1,5 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import { isDerivedId } from '../../../core/shop/sales/derived-ids.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { followingId } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { changeOf } from './event-difference.js';
@@ -55,8 +54,8 @@ export async function storedUnchanged(
   const stored = await streams.readIfAllowed(appends);
   const unchanged = new Set<NumberedAppend>();
   if (stored === undefined) return unchanged;
-  for (const [stream, own] of groupBy(appends, (append) => stored.get(append)!)) {
-    const byId = groupBy(stream.events, ({ appendId }) => appendId);
+  for (const [stream, own] of Map.groupBy(appends, (append) => stored.get(append)!)) {
+    const byId = Map.groupBy(stream.events, ({ appendId }) => appendId);
     for (const append of own) {
       const isCorrected = byId.has(followingId(append.appendId, 'correction', 1));
       if (!isCorrected && changeOf(byId.get(append.appendId) ?? [], append.events) === undefined)

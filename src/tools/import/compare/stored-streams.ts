@@ -8,7 +8,6 @@ import type {
 } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
@@ -52,7 +51,7 @@ export class StoredStreams {
    */
   async read<Name extends StreamName>(names: readonly Name[]): Promise<Map<Name, StoredStream>> {
     const streams = new Map<string, StoredStream>();
-    for (const [aggregate, some] of groupBy(names, (name) => name.aggregate)) {
+    for (const [aggregate, some] of Map.groupBy(names, (name) => name.aggregate)) {
       const ids = [...new Set(some.map(({ customerId }) => customerId))];
       const lookups = await this.#store.getMany(ids, { ...this.#callOptions, aggregate });
       await mapInBatches([...lookups.entries()], READS_AT_ONCE_MAX, async ([at, lookup]) => {

@@ -11,7 +11,6 @@
  * - If the import ends before the file does, the report has no row counts and no sums of the file.
  */
 
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { moneyText } from '../../../lib/numbers/money.js';
 import { counted, printable } from '../../../lib/text/printable.js';
 import { shorten } from '../../../lib/text/shorten.js';
@@ -156,7 +155,7 @@ function unusedTexts(columns: readonly UnusedColumn[]): string[] {
     UNUSED_SAMPLES_MAX,
     columns.findLastIndex(({ name }) => isAboutConsent(name)) + 1,
   );
-  const others = groupBy(columns.slice(sampleCount), ({ name }) => name.split('.', 2).join('.'));
+  const others = Map.groupBy(columns.slice(sampleCount), ({ name }) => name.split('.', 2).join('.'));
   const shown = (name: string) => shorten(name, COLUMN_NAME_LENGTH_MAX);
   return [
     ...columns.slice(0, sampleCount).map(({ name, examples }) => `${shown(name)} (${examples[0]})`),

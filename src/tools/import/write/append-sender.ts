@@ -2,7 +2,6 @@ import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { customerHash } from '../../../core/hash.js';
 import { isReserved } from '../../../core/reserved-names.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { Fates } from '../append-fate.js';
 import type { BadLines } from '../bad-lines.js';
 import { isRestatedContact, storedUnchanged } from '../compare/restated-contacts.js';
@@ -92,7 +91,7 @@ export class AppendSender implements ImportTarget {
       else if (isFatal(fate)) fatal ??= fate;
       else this.#fail(append, fate);
     }
-    for (const record of groupBy(suppressed, recordOf).values()) this.#result.suppressed.add(record);
+    for (const record of Map.groupBy(suppressed, recordOf).values()) this.#result.suppressed.add(record);
     if (fatal !== undefined) throw fatal;
   }
 

@@ -13,7 +13,6 @@
  */
 import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { Fates } from '../append-fate.js';
 import { ChangedLines } from '../compare/changed-lines.js';
 import type { CompareResult } from '../compare/compare-result.js';
@@ -193,7 +192,9 @@ export class AppendWriter {
 
 function firstOfEachStream(appends: readonly NumberedAppend[], countMax: number): readonly NumberedAppend[] {
   if (appends.length <= countMax) return appends;
-  const firsts = new Set([...groupBy(appends, streamOf).values()].flatMap((own) => own.slice(0, countMax)));
+  const firsts = new Set(
+    [...Map.groupBy(appends, streamOf).values()].flatMap((own) => own.slice(0, countMax)),
+  );
   return appends.filter((append) => firsts.has(append));
 }
 

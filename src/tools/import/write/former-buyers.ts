@@ -1,6 +1,5 @@
 import type { CallOptions } from '../../../client/types.js';
 import { STATING_EVENTS } from '../../../core/shop/sales/report.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { WritePolicy } from '../compare/comparison.js';
 import { OtherHolders } from '../compare/sales/other-holders.js';
 import { isSale, SaleRecord } from '../compare/sales/sale-record.js';
@@ -38,7 +37,7 @@ export class FormerBuyers {
     const { asOfMs, onChange } = this.#parts.policy;
     if (asOfMs === undefined || onChange !== 'correct') return;
     const lines = record.filter((append) => isSale(append) && append.expected === undefined);
-    for (const sale of groupBy(lines, SaleRecord.keyOf).values())
+    for (const sale of Map.groupBy(lines, SaleRecord.keyOf).values())
       if (sale[0]!.events[0]!.type === STATING_EVENTS.order) this.#waiting.push(sale);
     if (this.#waiting.length >= BATCH_ORDERS_MAX) await this.flush();
   }

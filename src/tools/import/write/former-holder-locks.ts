@@ -14,10 +14,7 @@ export class FormerHolderLocks {
    * anything, and it queues for all its streams at once, so two batches never wait for each other.
    */
   async during(rounds: (lock: Lock) => Promise<void>): Promise<void> {
-    let release!: () => void;
-    const released = new Promise<void>((resolve) => {
-      release = resolve;
-    });
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
     const streams = new Set<string>();
     const lock: Lock = async (appends) => {
       if (streams.size > 0) return;

@@ -2,7 +2,6 @@ import type { AppendItem, AppendOutcome, CallOptions, RestoreOutcome } from '../
 import { RingfoldError } from '../../../core/errors.js';
 import { writeGuarded } from '../../../core/shop/guarded-write.js';
 import type { ReportResult } from '../../../core/shop/reports.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import type { Fate, Fates } from '../append-fate.js';
 import { type RowStatement, reportOf } from '../compare/lists/row-statement.js';
 import type { ImportStore } from '../import-store.js';
@@ -105,7 +104,7 @@ export class GuardedWrites {
 
   async #droppedAmong(appends: readonly NumberedAppend[]): Promise<Set<NumberedAppend>> {
     const { suppressions } = this.#people!;
-    const records = [...groupBy(appends, recordOf).values()];
+    const records = [...Map.groupBy(appends, recordOf).values()];
     const answers = await suppressions.ask(records);
     const dropped: NumberedAppend[] = [];
     for (const [at, record] of records.entries()) {

@@ -34,7 +34,6 @@ import {
 import { LIST_FIELD, REFUSED_FIELD } from '../../../core/shop/profile/lists/list-row.js';
 import { UNDATED_AT_MS } from '../../../core/undated-time.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { counted } from '../../../lib/text/printable.js';
 import { labelOf } from '../../../sources/labels-and-booleans.js';
 import type { Remark } from '../../../sources/remark.js';
@@ -286,7 +285,7 @@ export class OptOuts {
   async #search(): Promise<void> {
     const { store, callOptions, remarks } = this.#parts;
     while (this.#unsearched.length > 0) {
-      for (const [kind, optOuts] of groupBy(this.#unsearched.splice(0), ({ address }) => address.kind)) {
+      for (const [kind, optOuts] of Map.groupBy(this.#unsearched.splice(0), ({ address }) => address.kind)) {
         const index = new IndexLookup(store, callOptions, kind, kind === 'email' ? normalEmail : normalPhone);
         const found = await index.find(optOuts.map(({ address }) => address.value));
         await mapInBatches(optOuts, CALLS_AT_ONCE_MAX, async (optOut) => {

@@ -28,7 +28,6 @@ import type {
 import { RingfoldError } from '../../../core/errors.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { canonicalJson } from '../../../lib/json/canonical-json.js';
 import { uuidText } from '../../../lib/uuid/uuid.js';
 import type { StreamName } from '../compare/stored-streams.js';
@@ -85,7 +84,7 @@ export class RetriedWrites {
   }
 
   async #appendMany(items: readonly AppendItem[], options?: CallOptions): Promise<AppendOutcome[]> {
-    const streams = groupBy(items, streamOf);
+    const streams = Map.groupBy(items, streamOf);
     const names = Array.from(streams.values(), ([first]) => nameOf(first!));
     const heads = await this.#lookUpHeads(names, options);
     // An account that may only append learns a head from the check of a new item. That is usually the first one.
@@ -139,7 +138,9 @@ export class RetriedWrites {
     const eventsByHistory = histories.map(({ customerId, events }) =>
       events.map(({ aggregateType, appendId }) => ({ customerId, aggregate: aggregateType, appendId })),
     );
-    const names = Array.from(groupBy(eventsByHistory.flat(), streamOf).values(), ([first]) => nameOf(first!));
+    const names = Array.from(Map.groupBy(eventsByHistory.flat(), streamOf).values(), ([first]) =>
+      nameOf(first!),
+    );
     const heads = await this.#lookUpHeads(names, options);
     const { result, wasRetried } = await watchRetries(options, (watched) =>
       this.#client.restore(histories, watched),
@@ -181,7 +182,7 @@ export class RetriedWrites {
   /** A refused lookup is no failure, because the write may still be allowed. @throws a retryable error */
   async #lookUpHeads(names: readonly StreamName[], options?: CallOptions): Promise<Heads> {
     const unknown = names.filter((name) => this.#heads.get(streamOf(name)) === undefined);
-    for (const [aggregate, some] of groupBy(unknown, (name) => name.aggregate)) {
+    for (const [aggregate, some] of Map.groupBy(unknown, (name) => name.aggregate)) {
       if (this.#unreadableAggregates.has(aggregate)) continue;
       const customerIds = some.map(({ customerId }) => customerId);
       const errors = await this.#getMany(customerIds, { ...options, aggregate, [PAST_THE_END]: true }).then(

@@ -13,7 +13,6 @@ import {
 import type { ReportResult } from '../../../core/shop/reports.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
-import { groupBy } from '../../../lib/collections/group-by.js';
 import { isSame } from '../../../lib/json/json-equality.js';
 import { counted } from '../../../lib/text/printable.js';
 import type { Fates } from '../append-fate.js';
@@ -57,7 +56,7 @@ export class StatementWriter {
   async write(statements: readonly RowStatement[], fates: Fates): Promise<void> {
     if (statements.length === 0) return;
     const streams = await this.#streams.read(statements.map(({ append }) => append));
-    const byCustomer = [...groupBy(statements, ({ append }) => append.customerId).values()];
+    const byCustomer = [...Map.groupBy(statements, ({ append }) => append.customerId).values()];
     let hasFailed = false;
     await mapInBatches(byCustomer, CUSTOMERS_AT_ONCE_MAX, async (rows) => {
       const stream = streams.get(rows[0]!.append)!;
@@ -94,7 +93,7 @@ export class StatementWriter {
         ? append
         : [],
     );
-    const byCustomer = [...groupBy(doubtful, ({ customerId }) => customerId).values()];
+    const byCustomer = [...Map.groupBy(doubtful, ({ customerId }) => customerId).values()];
     // Ignore failures, because the orders are already stored. The customer's next statement also restores the value.
     await mapInBatches(byCustomer, CUSTOMERS_AT_ONCE_MAX, ([append]) =>
       this.#writes.report({ append: append!, statement: EMPTY_STATEMENT, metadata: {} }),
@@ -202,7 +201,7 @@ export class StatementWriter {
       });
     }
     // As in an undated list, the contact data, the traits and each consent count as one event.
-    const parts = groupBy(outcomes, (fact) => (fact.kind === 'consents' ? pathOf(fact) : fact.kind));
+    const parts = Map.groupBy(outcomes, (fact) => (fact.kind === 'consents' ? pathOf(fact) : fact.kind));
     if (sent.some(isRegistration)) parts.delete('contact');
     const repeated = [...parts.values()].filter(
       (facts) => facts.every(({ fate }) => fate === 'repeated') && facts.some(({ value }) => value !== null),

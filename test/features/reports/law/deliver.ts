@@ -1,5 +1,4 @@
 /** Delivers the inputs of many trials to one node. Their records share the files of each round. */
-import { groupBy } from '../../../../src/lib/collections/group-by.js';
 import { seededPrng } from '../../../support/seeds.js';
 import { table } from '../../../support/shop-exports.js';
 import type { TrackedShop } from '../../../support/tracked-shop.js';
@@ -33,7 +32,7 @@ export async function connectVendors(shop: TrackedShop, trials: readonly Trial[]
     deliveries.flatMap(({ input }) => (input.kind === 'webhook' ? input : [])),
   );
   const existing = (await shop.admin.writeKeys.list()).map(({ name }) => name);
-  for (const [name, [first]] of groupBy(webhooks, keyOf))
+  for (const [name, [first]] of Map.groupBy(webhooks, keyOf))
     if (!existing.includes(name)) await connect(shop, first!);
 }
 
@@ -56,7 +55,7 @@ export async function deliver(shop: TrackedShop, trials: readonly Trial[], round
     return [...distinct.values()].flatMap((part) => (part.kind === 'file' ? { trial, part } : []));
   });
   // A file's place in its round must not depend on the other files, or a trial could not be repeated alone.
-  const files = groupBy(parts, ({ trial, part }) => {
+  const files = Map.groupBy(parts, ({ trial, part }) => {
     const own = trial.warnings?.has(part) ? JSON.stringify(part.records) : '';
     return seededPrng(round, ...Buffer.from(part.vendor + part.options + own)).float();
   });

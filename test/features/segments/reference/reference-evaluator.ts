@@ -19,7 +19,6 @@ import type {
 } from '../../../../src/features/segments/predicate.js';
 import { numberIn } from '../../../../src/features/segments/value-coercion.js';
 import { parseJsonBytes } from '../../../../src/lib/binary/bytes.js';
-import { groupBy } from '../../../../src/lib/collections/group-by.js';
 import { addDecimals, type Decimal } from '../../../../src/lib/numbers/decimal.js';
 import type { ReferenceFacts } from './reference-facts.js';
 
@@ -105,7 +104,7 @@ function matchingPart(value: unknown, filters: EventPredicate['where'], nowMs: n
       .filter((item) => item !== NO_MATCH);
     return items.length > 0 ? items : NO_MATCH;
   }
-  const fields = [...groupBy(deeper, ({ path }) => path[depth]!)].map(
+  const fields = [...Map.groupBy(deeper, ({ path }) => path[depth]!)].map(
     ([field, own]) => [field, matchingPart(fieldOf(value, field), own, nowMs, depth + 1)] as const,
   );
   if (fields.some(([, part]) => part === NO_MATCH)) return NO_MATCH;

@@ -9,7 +9,6 @@ import { unconfirmedDeviceIds } from '../../../../src/features/identity/link-evi
 import { storedPerson } from '../../../../src/features/person-reads/person-reading.js';
 import { DEFINITIONS_ID, segmentDefinitions } from '../../../../src/features/segments/aggregates.js';
 import { type Predicate, parsePredicate } from '../../../../src/features/segments/predicate.js';
-import { groupBy } from '../../../../src/lib/collections/group-by.js';
 import type { Prng } from '../../../../src/lib/numbers/prng.js';
 import type { ShopNode } from '../../../../src/service/shop/shop.js';
 import { anyCall, openTestNode } from '../../../support/open-node.js';
@@ -251,7 +250,10 @@ export class Trial {
   async #streamLengths(facts: ReferenceFacts): Promise<number[]> {
     const lengths: number[] = [];
     for (const aggregate of this.#surroundings.model.aggregates)
-      for (const stream of groupBy(await facts.storedEvents(aggregate), (event) => event.customerId).values())
+      for (const stream of Map.groupBy(
+        await facts.storedEvents(aggregate),
+        (event) => event.customerId,
+      ).values())
         lengths.push(stream.length);
     return lengths;
   }
@@ -276,7 +278,8 @@ export class Trial {
 
   async #checkStored(person: Person, step: Step | undefined): Promise<void> {
     const { customerIds, segmentNames, namesBetween } = person;
-    const bySegment = (changes: readonly string[]) => groupBy(changes, (change) => change.split(/[ :]/)[1]!);
+    const bySegment = (changes: readonly string[]) =>
+      Map.groupBy(changes, (change) => change.split(/[ :]/)[1]!);
     const namesBefore = this.#earlier.get(customerIds[0]!)?.segmentNames;
     const streams: Map<string, string[]>[] = [];
     const added: string[] = [];

@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../lib/collections/group-by.js';
 import { isJsonObject } from '../../../model/json-value.js';
 import { ownField } from '../../../model/label-maps.js';
 import { isApplied, type TraitChanges, type TraitValue, withTraits } from '../traits.js';
@@ -69,7 +68,7 @@ export function rereadTraits({ events, row, history }: ComparedRow): RowEvent[] 
     const isText = event !== undefined && history.isOwn(event) && traitsIn(event)[name] === text;
     return isText && value !== text ? [{ trait: [name, value] as Trait, atMs: event.occurredAtMs }] : [];
   });
-  return [...groupBy(reread, ({ atMs }) => atMs)].flatMap(([occurredAtMs, same]) =>
+  return [...Map.groupBy(reread, ({ atMs }) => atMs)].flatMap(([occurredAtMs, same]) =>
     asEvents(same.map(({ trait }) => trait)).map((event) => ({ ...event, occurredAtMs })),
   );
 }

@@ -42,8 +42,6 @@ export class S3Connection {
 
   /** Sends nothing yet. @throws INVALID_CONFIGURATION */
   static async open(stopped: AbortSignal, silenceMsMax = S3_SILENCE_MS_MAX): Promise<S3Connection> {
-    // On Node.js 20, the SDK would warn in every command that its future versions need Node.js 22.
-    process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= 'true';
     const server = await configuredServer();
     const client = new S3Client({
       region: server.region,

@@ -6,7 +6,6 @@ import {
   replacedValues,
   withValue,
 } from '../../../../core/shop/profile/lists/redacted-values.js';
-import { groupBy } from '../../../../lib/collections/group-by.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { hasUsedId } from '../../imported-append.js';
@@ -34,7 +33,7 @@ export async function findRedacted(
   }));
   for (const [at, check] of (await store.checkAppends(items, callOptions)).entries())
     if (hasUsedId(check) && check.outcome.ok) redacted.push(doubtful[at]!);
-  return groupBy(redacted, ({ append }) => append);
+  return Map.groupBy(redacted, ({ append }) => append);
 }
 
 function storedAppendWith({ stored, field, value }: ReplacedValue, { events }: ListHistory): NewEvent[] {

@@ -14,7 +14,6 @@ import {
 import type { RowEvent, StoredEvent } from '../../../../core/shop/profile/lists/list-row.js';
 import type { ComparedRow } from '../../../../core/shop/profile/lists/row-difference.js';
 import { areConnected, type Contact, contactIn, NOBODY } from '../../../../core/shop/shared-numbers.js';
-import { groupBy } from '../../../../lib/collections/group-by.js';
 import { counted } from '../../../../lib/text/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 
@@ -78,7 +77,7 @@ export class MixedCustomers implements Remark {
 function versionsIn(own: readonly StoredEvent[]): (Contact & { isAsVendor: boolean })[] {
   let last = NOBODY;
   let lastDateMs: number | undefined;
-  return [...groupBy(own.filter(isAboutProfile), ({ appendId }) => appendId).values()].map((events) => {
+  return [...Map.groupBy(own.filter(isAboutProfile), ({ appendId }) => appendId).values()].map((events) => {
     const first = events[0]!;
     const dateMs = listDateOf(first);
     // If two lists have one date, each field keeps the greater value. So a missing event shows no common value.

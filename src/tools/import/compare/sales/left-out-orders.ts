@@ -16,7 +16,6 @@ import { summaryOf } from '../../../../core/shop/sales/sale-summary.js';
 import { hasTrash } from '../../../../core/shop/sales/screen-sale.js';
 import { isShop } from '../../../../core/shop/vendors.js';
 import { mapInBatches } from '../../../../lib/async/batches.js';
-import { groupBy } from '../../../../lib/collections/group-by.js';
 import { counted } from '../../../../lib/text/printable.js';
 import type { Remark } from '../../../../sources/remark.js';
 import { type ImportStore, unlessRefused } from '../../import-store.js';
@@ -140,7 +139,7 @@ export class LeftOutOrders {
       if (open !== undefined) remark(SEVERAL_ORDERS, open);
       return true;
     }
-    for (const own of groupBy(entries, ({ customerId }) => customerId).values()) {
+    for (const own of Map.groupBy(entries, ({ customerId }) => customerId).values()) {
       const entry = latestOf(own)!;
       if (order.isErased) remark(BUYER_ERASED, entry);
       else if (asOfMs !== undefined && asOfMs < (entry.asOfMs ?? 0)) continue;

@@ -1,6 +1,5 @@
 import type { CallOptions } from '../../../../client/types.js';
 import { entriesOf } from '../../../../core/shop/sales/report-draft.js';
-import { groupBy } from '../../../../lib/collections/group-by.js';
 import { followingId } from '../../append-ids.js';
 import type { ImportStore } from '../../import-store.js';
 import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
@@ -71,7 +70,7 @@ function recordsHeld(
   streams: ReadonlyMap<NumberedAppend, StoredStream>,
 ): Set<SourceRecord> {
   const records = new Set<SourceRecord>();
-  for (const [stream, own] of groupBy(sales, (sale) => streams.get(sale))) {
+  for (const [stream, own] of Map.groupBy(sales, (sale) => streams.get(sale))) {
     if (stream?.status !== 'found') continue;
     const { ledger } = new PlannedLedger(stream);
     const numbers = new Set(

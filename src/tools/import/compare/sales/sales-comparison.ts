@@ -14,7 +14,6 @@ import { namesToRetract } from '../../../../core/shop/sales/buyer-names.js';
 import { NOTE_EVENT } from '../../../../core/shop/sales/report.js';
 import { sourceOf, vendorOf } from '../../../../core/shop/vendors.js';
 import { UNDATED_AT_MS } from '../../../../core/undated-time.js';
-import { groupBy } from '../../../../lib/collections/group-by.js';
 import { type ImportStore, unlessRefused } from '../../import-store.js';
 import type { NumberedAppend, SourceRecord } from '../../imported-append.js';
 import type { Remarks } from '../../report/remarks.js';
@@ -206,7 +205,7 @@ export class SalesComparison implements Comparison {
     sales: readonly NumberedAppend[],
     { policy }: SalesContext,
   ): Promise<Map<NumberedAppend, RecordPart>> {
-    const parts = Array.from(groupBy(sales, SaleRecord.keyOf), ([key, appends]) => {
+    const parts = Array.from(Map.groupBy(sales, SaleRecord.keyOf), ([key, appends]) => {
       const record = this.#records.get(key) ?? new SaleRecord(appends[0]!, policy, this.#remarks);
       this.#records.set(key, record);
       for (const append of appends) record.add(append);

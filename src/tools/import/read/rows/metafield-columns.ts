@@ -1,5 +1,4 @@
 /** Shopify's exports title a custom field like `Shoe size (customer.metafields.custom.shoe_size)`, which is no trait name. */
-import { groupBy } from '../../../../lib/collections/group-by.js';
 import { plainWord } from '../../../../sources/labels-and-booleans.js';
 
 const TITLES = [
@@ -28,7 +27,7 @@ export function metafieldColumns(titles: readonly string[]): Map<number, Metafie
     };
   });
   if (found.length === 0) return new Map();
-  const byKey = groupBy(found, ({ key }) => key);
+  const byKey = Map.groupBy(found, ({ key }) => key);
   const taken = new Set(titles);
   return new Map(
     found.map(({ place, key, fullKey, label }) => {

@@ -1,5 +1,4 @@
 /** Writes an order as Shopify does: in the REST API and its webhooks, in the GraphQL API, and in the admin's CSV export. */
-import { groupBy } from '../../../../../src/lib/collections/group-by.js';
 import { type Item, sum, totalOf } from '../sales/history.js';
 import { iso, major } from '../sales/render.js';
 import {
@@ -230,7 +229,7 @@ function currentQuantityOf({ status }: OrderState, line: Line): number {
 
 /** One action is one refund, with its items and its money. */
 function refundsOf({ refunds }: OrderState): ShopRefund[] {
-  return [...groupBy(refunds, ({ atMs }) => atMs).values()].map((parts) => ({
+  return [...Map.groupBy(refunds, ({ atMs }) => atMs).values()].map((parts) => ({
     ...parts[0]!,
     amountMinor: sum(parts.map(({ amountMinor }) => amountMinor)),
     feeMinor: sum(parts.map(({ feeMinor = 0 }) => feeMinor)),
