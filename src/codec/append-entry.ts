@@ -6,12 +6,18 @@
  */
 import type { ExpectedRevision, StreamGuard } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import type { AppendEntry, EntryEvent, StreamAppend, ValueWrite } from '../core/stream/log-entry.js';
+import type {
+  AppendEntry,
+  EntryEvent,
+  IndexKey,
+  StreamAppend,
+  ValueWrite,
+} from '../core/stream/log-entry.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
 import { Reader } from './protobuf-runtime.js';
 
-const { ExpectedKind, WriteCommand } = ringfold.internal;
+const { AppendCommand, ExpectedKind, WriteCommand } = ringfold.internal;
 
 /** The fields of `CustomerCommand` that hold an append. The last two wrap it in a `WriteCommand`. */
 const FORMS = {
@@ -86,12 +92,24 @@ function writeAppend(writer: MessageWriter, entry: AppendEntry): void {
       if (event.occurredAtMs !== undefined) writer.varintField(5).sint64(event.occurredAtMs);
       writer.ldelim();
     }
+    if (stream.keys !== undefined) writeKeys(writer, stream.keys);
     writer.ldelim();
   }
   for (const guard of entry.guards ?? NONE) {
     writeExpectation(writer.lengthField(4).fork(), guard);
     writer.ldelim();
   }
+}
+
+function writeKeys(writer: MessageWriter, keys: readonly IndexKey[]): void {
+  writer.lengthField(5).fork();
+  for (const { checkpoint, key } of keys) {
+    writer.lengthField(1).fork();
+    writer.varintField(1).uint32(checkpoint);
+    writer.lengthField(2).bytes(key);
+    writer.ldelim();
+  }
+  writer.ldelim();
 }
 
 function writeExpectation(writer: MessageWriter, { aggregateType, expected }: StreamGuard): void {
@@ -185,15 +203,28 @@ function readStream(reader: Reader): StreamAppend {
   let expectedKind: number = EXPECTED_KINDS.any;
   let revision = 0;
   let events: EntryEvent[] | undefined;
-  for (const outerEnd = reader.enter(); reader.hasField(outerEnd);) {
+  let keys: readonly IndexKey[] | undefined;
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
     const field = reader.field();
     if (field === 1) aggregateType = reader.name();
     else if (field === 2) expectedKind = reader.int32();
     else if (field === 3) revision = reader.uint64();
     else if (field === 4) events = added(events, readEvent(reader));
+    else if (field === 5) keys = readKeys(reader);
     else reader.skipField();
   }
-  return { aggregateType, expected: expectedRevision(expectedKind, revision), events: events ?? NONE };
+  return { aggregateType, expected: expectedRevision(expectedKind, revision), events: events ?? NONE, keys };
+}
+
+function readKeys(reader: Reader): readonly IndexKey[] {
+  let keys: IndexKey[] | undefined;
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
+    if (reader.field() === 1) {
+      const { checkpoint, key } = AppendCommand.Keys.Key.decode(reader, reader.uint32());
+      keys = added(keys, { checkpoint, key });
+    } else reader.skipField();
+  }
+  return keys ?? NONE;
 }
 
 function readEvent(reader: Reader): EntryEvent {

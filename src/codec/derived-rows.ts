@@ -54,6 +54,14 @@ export function decodeCustomerKeys(value: Uint8Array): Uint8Array[] {
   return messages.CustomerKeysRow.decode(value).keys;
 }
 
+export function encodeEntryIndex(index: number): Uint8Array {
+  return messages.EntryIndexRow.encode({ index }).finish();
+}
+
+export function decodeEntryIndex(value: Uint8Array): number {
+  return messages.EntryIndexRow.decode(value).index;
+}
+
 export function encodeTotal({ value, expiresAtMs }: Total): Uint8Array {
   return messages.TotalRow.encode({ value, expiresAtMs: expiresAtMs || undefined }).finish();
 }

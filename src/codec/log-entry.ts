@@ -169,7 +169,10 @@ function contentSizeBytes(entry: LogEntry): number {
 
 function appendSizeBytes({ streams, values }: AppendEntry): number {
   let sizeBytes = 0;
-  for (const { events } of streams) sizeBytes += eventsSizeBytes(events);
+  for (const { events, keys } of streams) {
+    sizeBytes += eventsSizeBytes(events);
+    if (keys !== undefined) for (const { key } of keys) sizeBytes += key.length;
+  }
   for (const { name, value } of values)
     sizeBytes += EVENT_OVERHEAD_BYTES + name.length + (value?.length ?? 0);
   return sizeBytes;
@@ -286,7 +289,11 @@ function redactToMessage({ redaction, firstRevision, row, indexes, readAtIndex, 
     row,
     readAtIndex,
     lastRevision,
-    indexes: indexes.map(({ checkpoint, keys }) => ({ checkpoint, keys: [...keys] })),
+    indexes: indexes.map(({ checkpoint, keys, deletedKeys = [] }) => ({
+      checkpoint,
+      keys: [...keys],
+      deletedKeys: [...deletedKeys],
+    })),
   };
 }
 
@@ -300,7 +307,11 @@ function redactFromMessage(message: ringfold.internal.IRedactCommand): Omit<Reda
     row,
     readAtIndex,
     lastRevision,
-    indexes: indexes.map(({ checkpoint, keys }) => ({ checkpoint: checkpoint ?? 0, keys: keys ?? [] })),
+    indexes: indexes.map(({ checkpoint, keys, deletedKeys }) => ({
+      checkpoint: checkpoint ?? 0,
+      keys: keys ?? [],
+      ...(deletedKeys?.length && { deletedKeys }),
+    })),
   };
 }
 

@@ -10,6 +10,7 @@ export function setToMessage(entry: SetChanges): ringfold.internal.ISetCommand {
     cursor: entry.cursor,
     derivedAtIndex: entry.derivedAtIndex,
     dropped: entry.dropped as string[],
+    removedKeys: entry.removedKeys?.map((removed) => ({ ...removed, keys: removed.keys as Uint8Array[] })),
     keepers: entry.keepers.map((checkpoint) => ({
       id: checkpoint.id,
       counter: checkpoint.counter,
@@ -33,6 +34,12 @@ export function setToMessage(entry: SetChanges): ringfold.internal.ISetCommand {
 }
 
 export function setFromMessage(message: ringfold.internal.ISetCommand): SetChanges {
+  const removedKeys = (message.removedKeys ?? []).map(({ checkpoint, customerId, removedAtIndex, keys }) => ({
+    checkpoint: checkpoint ?? 0,
+    customerId: customerId ?? '',
+    removedAtIndex: removedAtIndex ?? 0,
+    keys: keys ?? [],
+  }));
   return {
     kind: 'set',
     cursor: message.cursor ?? NO_BYTES,
@@ -57,13 +64,14 @@ export function setFromMessage(message: ringfold.internal.ISetCommand): SetChang
       ...(checkpoint.isRestored && { isRestored: true }),
       ...(checkpoint.firstRange && { firstRange: rangeFromMessage(checkpoint.firstRange) }),
     })),
+    ...(removedKeys.length > 0 && { removedKeys }),
   };
 }
 
 /** Estimates the entry's size without encoding it. */
-export function setSizeBytes({ keepers }: SetChanges): number {
+export function setSizeBytes({ keepers, removedKeys = [] }: SetChanges): number {
   let sizeBytes = 0;
-  for (const { customers, totals } of keepers) {
+  for (const { customers, totals } of [...keepers, { customers: removedKeys, totals: [] }]) {
     for (const { customerId, keys } of customers) {
       sizeBytes += CHANGE_OVERHEAD_BYTES + customerId.length;
       for (const key of keys) sizeBytes += key.length;

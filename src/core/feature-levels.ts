@@ -26,6 +26,8 @@ export const FEATURE_LEVELS = {
   totalPools: 12,
   /** An email address is claimed, restricted and indexed in its normal form alone. */
   normalEmails: 12,
+  /** The keys of `order`, `payment` and `$numbers` are stored with their events, in a row each. */
+  keyRows: 12,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

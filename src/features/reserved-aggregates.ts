@@ -1,5 +1,6 @@
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hasBuiltInFields } from '../core/model/built-in-versions.js';
+import { withKeyRows } from '../core/model/define-index.js';
 import type { Model } from '../core/model/model.js';
 import { segmentEvents } from '../core/model/segment-events.js';
 import {
@@ -50,7 +51,7 @@ export function withReservedAggregates(model: Model): Model {
       refusalsIndex,
       namedSalesIndex,
       marksIndex,
-      ...(hasCustomer ? [numbersIndex] : []),
+      ...(hasCustomer ? [numbersIndex, withKeyRows(numbersIndex)] : []),
     ],
     aggregate: lookUpWithReserved(model),
     previous: previous && { ...previous, aggregate: lookUpWithReserved(previous) },

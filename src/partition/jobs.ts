@@ -15,6 +15,7 @@
  * - `segments` evaluates persons after events, at due times and for a new definition.
  * - `expiry` and `expirySweep` delete expired values and totals.
  * - `retention` truncates streams.
+ * - `removedKeys` deletes the keys of removed customers from `order`, `payment` and `$numbers`.
  * - `sales` finishes the moves of orders that a crash or an outage has interrupted.
  * - `visitors` removes anonymous visitors after `--expire-visitors-ms`.
  *
@@ -43,6 +44,7 @@ export const JOBS = {
   erasure: 'clearing removed streams failed',
   splitCopy: 'copying a part of a partition failed, and begins again',
   views: 'indexes and projections do not go on',
+  removedKeys: 'the index keys of removed customers could not be deleted yet',
   postingFilters: 'the keys of an index could not be read into memory',
   expirySweep: 'expired totals could not be deleted yet',
   segments: 'the members of segments are not brought up to date',

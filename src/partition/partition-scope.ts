@@ -23,6 +23,7 @@ import type { Attempts } from './job-failures.js';
 import type { PartitionCopy } from './partition-copy.js';
 import { beingRestored } from './restore/restore-status.js';
 import type { CacheUse } from './rows/customer-rows.js';
+import type { KeyRowStatus } from './rows/key-rows.js';
 import {
   type CustomerAddress,
   customerAddress,
@@ -185,6 +186,10 @@ export class PartitionScope implements RowReader {
   /** Knows of most absent index rows that they are absent. */
   get filters(): RowFilters {
     return this.copy.checkpoints.filters;
+  }
+
+  get keyRows(): KeyRowStatus {
+    return this.copy.checkpoints.keyRows;
   }
 
   /** Fences a read that a collaborator makes, such as a fold. A synchronous read stays synchronous. */

@@ -24,6 +24,7 @@ import type { ReadAhead } from './consumers/read-ahead.js';
 import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
 import { type RemovalEnvironment, Removals } from './erasure/removals.js';
+import { RemovedKeysJob } from './erasure/removed-keys-job.js';
 import { TotalsCatchUp } from './erasure/totals-catch-up.js';
 import { Feeds } from './feed/subscriber-feeds.js';
 import { Histories } from './history/histories.js';
@@ -177,6 +178,7 @@ export class Partition {
     this.jobs = [
       views,
       new PostingFiltersJob(copy.checkpoints),
+      new RemovedKeysJob(),
       expiry,
       foldedStates,
       retention,

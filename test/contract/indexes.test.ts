@@ -14,7 +14,6 @@ import {
   z,
 } from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
-import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { groupOf } from '../../src/engines/raft/group-ids.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
@@ -175,7 +174,13 @@ describe('an index', () => {
   });
 
   it('finds customers by what events say, and reports that it forgets the oldest of very many', async () => {
-    node = await openNode({ database, model: builtInModel });
+    const byOrder = defineIndex({
+      name: 'order',
+      version: 1,
+      of: customer,
+      eventKeys: (event) => (event.type === 'order-placed' ? [event.data.orderId] : []),
+    });
+    node = await openNode({ database, model: createModel([customer], [byOrder]) });
     const count = LIMITS.eventKeysPerCustomerMax + 5;
     const orders = Array.from({ length: count }, (_, number) => anOrder(`o${number}`));
     for (let at = 0; at < count; at += 500)

@@ -8,7 +8,7 @@ import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import type { PartitionScope } from '../../src/partition/partition-scope.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { readPostings } from '../../src/partition/views/read-keys.js';
-import { customerPart } from '../../src/partition/write/apply-checkpoint-changes.js';
+import { customerPart } from '../../src/partition/write/checkpoint-changes.js';
 import type { Storage } from '../../src/ports/storage.js';
 
 const CUSTOMERS = 1000;
@@ -49,7 +49,7 @@ it.each([false, true])(
     let after: KeyPlace | undefined;
     for (let hasMore = true; hasMore;) {
       const query = { range: selectKeys({ equals: 'vip' }), after, limit: PAGE, isDescending };
-      const page = await readPostings(counting, 1, query);
+      const page = await readPostings(counting, { number: 1, fingerprint: '' }, query);
       found.push(...page.rows.map(({ who }) => Buffer.from(who).toString('utf8', 4)));
       after = page.rows.at(-1);
       hasMore = page.hasMore;

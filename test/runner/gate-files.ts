@@ -35,6 +35,7 @@ export const LAWS: Files = {
     'partition/feed/journal-property',
   ],
   'Views, rules, retention and explanations agree with the events': [
+    'contract/key-rows',
     'contract/projections',
     'contract/rules',
     'core/model/explain-value',
@@ -180,6 +181,7 @@ export const FURTHER_GUARDS: Files = {
     'partition/erasure/redact',
     'partition/erasure/removed-from-files',
     'scenarios/erasure-rounds',
+    'scenarios/key-rows',
     'scenarios/late-erasure',
     'tools/backup/imported-liftings',
     'tools/backup/suppressions',

@@ -1,5 +1,7 @@
 import { RingfoldError } from '../errors.js';
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
+import { keyRowsFingerprint } from '../stream/checkpoints.js';
 import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
 import type { EventTypeOf, StateOf, StoredEventOf } from './aggregate-definition.js';
@@ -215,6 +217,15 @@ function searchedKeys(
     }
   };
   return { equals: searched(equals), prefix: searched(prefix), from: searched(from), to: searched(to) };
+}
+
+/**
+ * Returns the next version of a built-in index with `eventKeys`, whose keys are stored with their events. No key may
+ * depend on its event's revision or time of recording. Backups leave its rows out, so its aggregate must keep all events.
+ */
+export function withKeyRows(index: Index): Index {
+  const fingerprint = keyRowsFingerprint(index);
+  return { ...index, version: index.version + 1, fingerprint, fromLevel: FEATURE_LEVELS.keyRows };
 }
 
 /** Gives an index a name that callers can neither list nor search. Ringfold's own writes search it, so it is eager. */

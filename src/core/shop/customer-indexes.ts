@@ -3,7 +3,7 @@ import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
 import { RingfoldError } from '../errors.js';
 import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
-import { defineBuiltInIndex } from '../model/define-index.js';
+import { defineBuiltInIndex, withKeyRows } from '../model/define-index.js';
 import {
   foldedTag,
   normalEmail,
@@ -102,9 +102,11 @@ export const customerIndexes: readonly Index[] = [
   { ...phoneIndex, select: selectPhones, isEager: true, readsListedEventsOnly: true },
   { ...tagIndex, select: selectTags, shownKey: tagOf, readsListedEventsOnly: true },
   { ...orderIndex, isEager: true },
+  { ...withKeyRows(orderIndex), isEager: true },
   { ...lastOrderIndex, select: selectTimes },
   nameIndex,
   { ...paymentIndex, isEager: true },
+  { ...withKeyRows(paymentIndex), isEager: true },
 ];
 
 function selectEmails({ equals, ...parts }: KeySelection) {

@@ -48,6 +48,17 @@ export function definedFingerprint(view: Fingerprinted): string {
   return isPartial(view) ? view.fingerprint.slice(0, -PARTIAL_MARK.length) : view.fingerprint;
 }
 
+const KEY_ROWS_MARK = 'key rows ';
+
+/** Whether an index has a row for each key of a customer, instead of one list. See `partition/rows/key-rows.ts`. */
+export function hasKeyRows({ fingerprint }: Fingerprinted): boolean {
+  return fingerprint.startsWith(KEY_ROWS_MARK);
+}
+
+export function keyRowsFingerprint({ fingerprint }: Fingerprinted): string {
+  return KEY_ROWS_MARK + fingerprint;
+}
+
 export const NO_CHECKPOINTS: Checkpoints = { keepers: [], nextNumber: 1 };
 
 /** The customers that an index key finds. Most keys have one customer, who is found without a scan. */

@@ -68,6 +68,15 @@ export interface StreamAppend {
   aggregateType: string;
   expected: ExpectedRevision;
   events: readonly EntryEvent[];
+  /** What the events add to the indexes with key rows. Undefined: the views job finds that out. From feature level 12 on. */
+  keys?: readonly IndexKey[] | undefined;
+}
+
+export interface IndexKey {
+  /** The number of the index's checkpoint. */
+  checkpoint: number;
+  /** Encoded. */
+  key: Uint8Array;
 }
 
 /** Replaces or deletes a value. */
@@ -121,8 +130,15 @@ export interface RedactEntry extends EntryBase {
   firstRevision: number;
   /** The new value of the commit row. */
   row: Uint8Array;
-  /** The customer's keys from now on, for each stored index of the aggregate. */
-  indexes: readonly { checkpoint: number; keys: readonly Uint8Array[] }[];
+  /**
+   * The customer's keys from now on, for each stored index of the aggregate. An index with key rows gets `keys` added, and
+   * `deletedKeys` deleted.
+   */
+  indexes: readonly {
+    checkpoint: number;
+    keys: readonly Uint8Array[];
+    deletedKeys?: readonly Uint8Array[];
+  }[];
   /** The applied index, and the stream's last revision, when the entry was made. */
   readAtIndex: number;
   lastRevision: number;
@@ -197,6 +213,17 @@ export interface SetEntry extends EntryBase {
   dropped: readonly string[];
   /** Existing checkpoints take the entry's fingerprints, and keep their rows. From feature level 7 on. */
   isRedefining?: boolean;
+  /** From feature level 12 on. */
+  removedKeys?: readonly RemovedKeys[];
+}
+
+/** Deletes some key rows of a removed customer. Without keys, it says that none is left. */
+export interface RemovedKeys {
+  checkpoint: number;
+  customerId: string;
+  /** A key that the customer has got again since then stays. */
+  removedAtIndex: number;
+  keys: readonly Uint8Array[];
 }
 
 /** Moves the hashes from `atHash` on into a new partition. `customerId` is empty. */

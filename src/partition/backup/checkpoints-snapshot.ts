@@ -4,7 +4,7 @@ import { decodeCheckpoints, decodeCustomerKeys, decodeTotal } from '../../codec/
 import { decodeCustomerRecord } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
-import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, type Checkpoints, hasKeyRows } from '../../core/stream/checkpoints.js';
 import {
   type BackedUpCheckpoint,
   CHECKPOINTS_CHUNK_BYTES,
@@ -78,7 +78,7 @@ export class CheckpointsSnapshot {
       const hasRows =
         consumerOf(checkpoint) !== undefined ||
         hasSharedTotals(checkpoint) ||
-        truncated.has(checkpoint.aggregateType);
+        (truncated.has(checkpoint.aggregateType) && !hasKeyRows(checkpoint));
       const cursor = hasRows ? checkpoint.cursor : { fromIndex: 0, sentEvents: 0 };
       return [number, { ...checkpoint, cursor, hasRows }] as const;
     });

@@ -16,6 +16,7 @@ import type { Splitting } from '../split/splitting.js';
 import { ERASED_BY_REDACTION, ERASED_VALUES } from '../write/apply-append.js';
 import { deleteRowsOfHashes } from './delete-rows.js';
 import { FileClearing } from './file-clearing.js';
+import { keysRemovals } from './removed-keys-job.js';
 
 /** Deleted and expired values are cleared only this often, because that rewrites all values of the partition. */
 const ENDED_VALUES_INTERVAL_MS = 3_600_000;
@@ -114,7 +115,7 @@ export class Eraser {
    */
   async clear(scope: PartitionScope, clearDropped: () => Promise<void>): Promise<number> {
     if (this.deleted === undefined) {
-      const erasures = await this.dueErasures(scope);
+      const erasures = await this.#withoutKeys(scope, await this.dueErasures(scope));
       if (erasures.length === 0) this.#oldestAtMs = this.#leftOutAtMs;
       // Drop the log before compacting, because entries that are deleted later would stay in the files.
       if (erasures.length === 0 || !(await scope.dropLog())) return 0;
@@ -166,6 +167,17 @@ export class Eraser {
     } finally {
       this.hasErasures ||= isAnyLeft;
     }
+  }
+
+  /** Leaves a customer to a later round while it has key rows. Only the leader's entries delete those, and they name them. */
+  async #withoutKeys(scope: PartitionScope, erasures: Erasure[]): Promise<Erasure[]> {
+    if (erasures.length === 0) return erasures;
+    const hashes = new Set<number>();
+    for await (const { address } of keysRemovals(scope)) hashes.add(address.hash);
+    const isWaiting = ({ hash, isOfPartition }: Erasure) => !isOfPartition && hashes.has(hash);
+    for (const { value } of erasures.filter(isWaiting))
+      this.expect(timeOfErasure(value), scope.clock.nowMs());
+    return erasures.filter((erasure) => !isWaiting(erasure));
   }
 
   private async deleteRows(scope: PartitionScope, erasures: readonly Erasure[]): Promise<void> {

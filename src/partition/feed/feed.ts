@@ -24,7 +24,7 @@ import { PassedBeforeRestore } from '../backup/cursor-coverage.js';
 import type { ByteRange, PartitionScope, Row, RowScan } from '../partition-scope.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { lastRowKey } from '../read/stream-reader.js';
-import { type CustomerAddress, customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
+import { addressOf, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import { expectCustomers, withRows } from '../rows/prefetch-rows.js';
 import { customersOfCommits } from './customers-of-commits.js';
 import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
@@ -533,10 +533,6 @@ export class Feed {
       : this.scope.head(addressOf(customerId), aggregateType, 'peek');
     return head?.firstRevision;
   }
-}
-
-function addressOf(customerId: string): CustomerAddress {
-  return customerAddress('', customerId, customerHash('', customerId));
 }
 
 function placedOf({ customerId, aggregateType, firstRevision, row }: TailCommit): PlacedCommit {

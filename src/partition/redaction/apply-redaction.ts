@@ -56,7 +56,7 @@ export function applyRedaction(
     return { key, record: rows.latestAppend(key) };
   });
   const inUse = indexes.filter(({ checkpoint }) => stored.some(({ number }) => number === checkpoint));
-  const putKeys = replacingKeys(address.customerId, inUse, { checkpoints, keys });
+  const putKeys = replacingKeys(address, index, inUse, { checkpoints, keys });
 
   putErasure();
   putKeys(batch);

@@ -10,7 +10,7 @@ import { isOutgoing } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { Index, Key } from '../../core/model/view-types.js';
 import { type Redaction, redactedEvent } from '../../core/redaction.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, hasKeyRows } from '../../core/stream/checkpoints.js';
 import type { RedactEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import { latin1Text, parseJsonBytes } from '../../lib/binary/bytes.js';
@@ -20,7 +20,7 @@ import { inNewestVersion, stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { idOf, type ViewEnvironment } from '../views/derive-step.js';
-import { customerPart } from '../write/apply-checkpoint-changes.js';
+import { customerPart } from '../write/checkpoint-changes.js';
 
 interface RedactedStream {
   readonly address: CustomerAddress;
@@ -106,9 +106,18 @@ async function keysUnder(
   return await withRows(scope, () =>
     indexes.map((index) => {
       const checkpoint = checkpoints.get(idOf(index))!;
-      return { checkpoint, keys: keysIn(checkpoint, index) };
+      if (!hasKeyRows(index)) return { checkpoint, keys: keysIn(checkpoint, index) };
+      const [old, next] = [before.eventKeys.get(index)!, after.eventKeys.get(index)!];
+      return { checkpoint, keys: keysOnlyIn(next, old), deletedKeys: keysOnlyIn(old, next) };
     }),
   );
+}
+
+function keysOnlyIn(
+  keys: ReadonlyMap<string, Uint8Array>,
+  others: ReadonlyMap<string, Uint8Array>,
+): Uint8Array[] {
+  return [...keys].flatMap(([text, key]) => (others.has(text) ? [] : [key]));
 }
 
 /** Folds a stream, and collects the keys that its events give. */

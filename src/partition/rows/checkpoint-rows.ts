@@ -3,18 +3,21 @@ import { type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.
 import { latin1Text } from '../../lib/binary/bytes.js';
 import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { FilterMemory } from './bloom-filter.js';
-import type { SlotKeys } from './keys.js';
+import { KeyRowStatus } from './key-rows.js';
+import { ROW_KINDS, type SlotKeys } from './keys.js';
 import { type FilteredKind, type RowFilter, RowFilters } from './row-filters.js';
 
 /** Rows that were put and are not durable yet, by key. Null stands for a deletion. */
 class StagedRows {
   rows = new Map<string, Uint8Array | null>();
   checkpoints: Checkpoints | undefined;
+  hasRemovedKeys = false;
 
   clear(): void {
     // Use a new map: a cleared one keeps its old values alive until a full garbage collection (see `ChurningMap`).
     if (this.rows.size > 0) this.rows = new Map();
     this.checkpoints = undefined;
+    this.hasRemovedKeys = false;
   }
 }
 
@@ -24,6 +27,7 @@ class StagedRows {
  */
 export class CheckpointRows {
   readonly filters: RowFilters;
+  readonly keyRows = new KeyRowStatus();
   private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
   private staged = new StagedRows();
@@ -88,7 +92,9 @@ export class CheckpointRows {
     if (value === null) batch.delete(key);
     else batch.put(key, value);
     this.staged.rows.set(keyText, value);
-    if (value !== null) this.filters.add(key);
+    if (value === null) return;
+    this.filters.add(key);
+    if (key[1] === ROW_KINDS.removedKeys) this.staged.hasRemovedKeys = true;
   }
 
   /** Empties a filter for a scan that begins now, and adds the rows that the scan may miss because they are not durable. */
@@ -114,6 +120,7 @@ export class CheckpointRows {
       this.durable = next;
       this.filters.keepOnly(this.latest().keepers);
     }
+    if (this.sealed.hasRemovedKeys) this.keyRows.recordRemoval();
     this.sealed.clear();
     return next;
   }
@@ -123,5 +130,6 @@ export class CheckpointRows {
     this.staged.clear();
     this.sealed.clear();
     this.durable = undefined;
+    this.keyRows.recordRemoval();
   }
 }

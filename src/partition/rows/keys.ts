@@ -36,13 +36,15 @@
  * | posting | view or consumer · key | a customer who is found by the key |
  * | posting | view or consumer · key · hash · customer | another one |
  * | customerKeys | view or consumer · hash · customer | the keys that it is found by |
+ * | eventKey | index · hash · customer · key | the entry that added the key, if the index has key rows |
+ * | removedKeys | index · hash · customer | the removal whose keys are still to be deleted |
  * | total | view or consumer · key | what a projection says |
  *
  * Space and customer have two bytes of length before them, aggregate type and name one; numbers are big-endian. So
  * keys of one customer lie together, and those of a range of hashes too.
  */
 
-import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
 import { asBuffer, utf8SizeBytes, writeLatin1, writeUtf8 } from '../../lib/binary/bytes.js';
@@ -85,6 +87,10 @@ export function customerAddress(space: string, customerId: string, hash: number)
   const spaceBytes = utf8SizeBytes(space);
   const customerBytes = utf8SizeBytes(customerId);
   return { space, customerId, hash, spaceBytes, customerBytes, digest: undefined };
+}
+
+export function addressOf(customerId: string): CustomerAddress {
+  return customerAddress('', customerId, customerHash('', customerId));
 }
 
 /** Names a customer in rows that outlive a removal, since ids may be e-mail addresses. It is part of the format. */
@@ -181,6 +187,24 @@ export class SlotKeys {
       at += part.length;
     }
     return key;
+  }
+
+  eventKey(checkpoint: number, address: CustomerAddress, indexKey: Uint8Array): Buffer {
+    const key = this.keyRowKey('eventKey', checkpoint, address, indexKey.length);
+    key.set(indexKey, key.length - indexKey.length);
+    return key;
+  }
+
+  /** The key rows of a customer. No encoded key begins with 0xff. */
+  eventKeysOf(checkpoint: number, address: CustomerAddress): ByteRange {
+    return {
+      start: this.keyRowKey('eventKey', checkpoint, address, 0),
+      end: this.eventKey(checkpoint, address, Uint8Array.of(0xff)),
+    };
+  }
+
+  removedKeys(checkpoint: number, address: CustomerAddress): Buffer {
+    return this.keyRowKey('removedKeys', checkpoint, address, 0);
   }
 
   mark(index: number): Buffer {
@@ -377,6 +401,17 @@ export class SlotKeys {
     return key;
   }
 
+  private keyRowKey(kind: RowKind, checkpoint: number, address: CustomerAddress, moreBytes: number): Buffer {
+    const { hash, customerId, customerBytes } = address;
+    const key = this.key(
+      kind,
+      CHECKPOINT_NUMBER_BYTES + HASH_BYTES + LENGTH_BYTES + customerBytes + moreBytes,
+    );
+    const hashEnd = key.writeUInt32BE(hash, key.writeUInt32BE(checkpoint, PREFIX_BYTES));
+    writeUtf8(key, key.writeUInt16BE(customerBytes, hashEnd), customerId, customerBytes);
+    return key;
+  }
+
   private digestKey(kind: RowKind, hash: number, digest: Uint8Array | string, moreBytes: number): Buffer {
     const key = this.key(kind, HASH_BYTES + DIGEST_BYTES + moreBytes);
     key.writeUInt32BE(hash, PREFIX_BYTES);
@@ -525,6 +560,20 @@ export function parseDerivedKey(bytes: Uint8Array): { checkpoint: number; rest: 
     checkpoint: key.readUInt32BE(PREFIX_BYTES),
     rest: key.subarray(PREFIX_BYTES + CHECKPOINT_NUMBER_BYTES),
   };
+}
+
+/** Parses the key of an `eventKey` row. For a `removedKeys` row, `key` is empty. */
+export function parseKeyRowKey(bytes: Uint8Array): {
+  checkpoint: number;
+  address: CustomerAddress;
+  key: Uint8Array;
+} {
+  const { checkpoint, rest } = parseDerivedKey(bytes);
+  const parts = asBuffer(rest);
+  const start = HASH_BYTES + LENGTH_BYTES;
+  const end = start + parts.readUInt16BE(HASH_BYTES);
+  const address = customerAddress('', parts.toString('utf8', start, end), parts.readUInt32BE());
+  return { checkpoint, address, key: parts.subarray(end) };
 }
 
 /** The hash in any key of a customer's rows. */

@@ -82,9 +82,9 @@ export class RowFilters {
 
   /** Adds any row of a view or consumer to its filter, if it has one. */
   add(rowKey: Uint8Array): void {
-    if (this.#filters.size === 0 || rowKey[1] === ROW_KINDS.total) return;
-    const { checkpoint, rest } = parseDerivedKey(rowKey);
     const kind = rowKey[1] === ROW_KINDS.posting ? 'posting' : 'customerKeys';
+    if (this.#filters.size === 0 || rowKey[1] !== ROW_KINDS[kind]) return;
+    const { checkpoint, rest } = parseDerivedKey(rowKey);
     this.#filters.get(idOf(kind, checkpoint))?.keys?.add(rest);
   }
 

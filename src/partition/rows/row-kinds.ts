@@ -44,6 +44,8 @@ const TABLE = {
 
   customerKeys:  [0x32, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'keepers',   'ignored',  'keepers'],
   posting:       [0x31, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'keepers',   'ignored',  { from: 'customerKeys' }],
+  eventKey:      [0x34, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'keepers',   'ignored',  { from: 'commit' }],
+  removedKeys:   [0x35, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'keepers',   'ignored',  'none'],
   total:         [0x33, 'keeper',    'keeper', 'keeper',  'divided', 'sent',  'keepers',   'ignored',  'keepers'],
   keepers:       [0x30, 'keeper',    'other',  'stays',   'copied',  'sent',  'keepers',   'ignored',  'keepers'],
 } as const satisfies Record<string, Line>;

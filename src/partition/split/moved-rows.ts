@@ -5,10 +5,10 @@
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, hasKeyRows } from '../../core/stream/checkpoints.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { ByteRange, PartitionScope } from '../partition-scope.js';
-import { parseDerivedKey, type SlotKeys } from '../rows/keys.js';
+import { parseDerivedKey, parseKeyRowKey, type SlotKeys } from '../rows/keys.js';
 
 const HASH_BYTES = 4;
 
@@ -20,27 +20,29 @@ export function hashesOutside({ start, end }: KeyRange): KeyRange[] {
 }
 
 /** The ranges in which a checkpoint may have rows of moved customers. An index's postings follow from these rows. */
-export function rangesWithMoved(
-  { keys, range }: PartitionScope,
-  { number, isByCustomer }: CheckpointRecord,
-): ByteRange[] {
+export function rangesWithMoved({ keys, range }: PartitionScope, record: CheckpointRecord): ByteRange[] {
+  const { number, isByCustomer } = record;
   const outside = hashesOutside(range);
   if (isByCustomer) return outside.length === 0 ? [] : [totalsOf(keys, number)];
-  const keyAt = (hash: number) =>
-    hash === HASH_SPACE_SIZE
-      ? keys.ofCheckpoint('customerKeys', number + 1)
-      : keys.ofCheckpoint('customerKeys', number, hashBytes(hash));
-  return outside.map(({ start, end }) => ({ start: keyAt(start), end: keyAt(end) }));
+  const kinds = hasKeyRows(record) ? (['eventKey', 'removedKeys'] as const) : (['customerKeys'] as const);
+  return kinds.flatMap((kind) => {
+    const keyAt = (hash: number) =>
+      hash === HASH_SPACE_SIZE
+        ? keys.ofCheckpoint(kind, number + 1)
+        : keys.ofCheckpoint(kind, number, hashBytes(hash));
+    return outside.map(({ start, end }) => ({ start: keyAt(start), end: keyAt(end) }));
+  });
 }
 
 /** The id of the customer that a row in those ranges belongs to, if that customer has moved. */
 export function movedCustomerOf(
   { keys }: PartitionScope,
-  { isByCustomer }: CheckpointRecord,
+  record: CheckpointRecord,
   rowKey: Uint8Array,
 ): string | undefined {
+  if (hasKeyRows(record)) return parseKeyRowKey(rowKey).address.customerId;
   const { rest } = parseDerivedKey(rowKey);
-  if (!isByCustomer) return asBuffer(rest).toString('utf8', HASH_BYTES);
+  if (!record.isByCustomer) return asBuffer(rest).toString('utf8', HASH_BYTES);
   const customerId = String(decodeKey(rest).key);
   return keys.has(customerHash('', customerId)) ? undefined : customerId;
 }

@@ -2,9 +2,10 @@ import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import { LIMITS } from '../../core/limits.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { Index, ProjectedEvent } from '../../core/model/view-types.js';
+import { hasKeyRows } from '../../core/stream/checkpoints.js';
 import type { CustomerKeysChange } from '../../core/stream/log-entry.js';
 import { areShortBytesEqual, latin1Text } from '../../lib/binary/bytes.js';
-import { customerPart } from '../write/apply-checkpoint-changes.js';
+import { customerPart } from '../write/checkpoint-changes.js';
 
 /** After this many changed customers in a row, the next ones are taken to have changed too. */
 const STREAK_MIN = 8;
@@ -92,7 +93,7 @@ export class EventKeys {
   count(event: ProjectedEvent): void {
     const keys = this.definition.keysOfEvent!(event).map(encodeKey);
     if (keys.length === 0) return;
-    if (mayFillIndex(event)) this.checkRoom(event.customerId, keys);
+    if (mayFillIndex(this.definition, event)) this.checkRoom(event.customerId, keys);
     this.#add(event.customerId, keys);
   }
 
@@ -129,9 +130,9 @@ export class EventKeys {
   }
 }
 
-/** Whether the stream is long enough to have more keys than an index keeps. */
-export function mayFillIndex({ revision }: { readonly revision: number }): boolean {
-  return (revision + 1) * LIMITS.keysPerCustomerMax > LIMITS.eventKeysPerCustomerMax;
+/** Whether the stream is long enough to have more keys than the index keeps. Key rows have no such limit. */
+export function mayFillIndex(index: Index, { revision }: { readonly revision: number }): boolean {
+  return !hasKeyRows(index) && (revision + 1) * LIMITS.keysPerCustomerMax > LIMITS.eventKeysPerCustomerMax;
 }
 
 function sizeOf(customerId: string, keys: readonly Uint8Array[]): number {

@@ -1,6 +1,5 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { PostponedCall } from '../../core/model/loop-guard.js';
 import type { Model } from '../../core/model/model.js';
@@ -20,9 +19,9 @@ import type { PartitionScope } from '../partition-scope.js';
 import type { Found, Lookups } from '../read/lookup.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import type { CacheUse } from '../rows/customer-rows.js';
-import { type CustomerAddress, customerAddress } from '../rows/keys.js';
+import { addressOf } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { customerPart } from '../write/apply-checkpoint-changes.js';
+import { customerPart } from '../write/checkpoint-changes.js';
 import { stateOfListedEvents, UnparsedEvent } from './built-in-keys.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, mayFillIndex, StateKeys } from './derive-keys.js';
@@ -83,19 +82,26 @@ export class DeriveStep {
   /** Set while the author's functions run, if they have asked for a state that is not folded yet. */
   private lateState: Promise<unknown> | undefined;
   readonly #timer: StepTimer;
+  readonly #fed: readonly Derived[];
 
-  /** @param views with their checkpoints; a new view has none */
+  /**
+   * @param views with their checkpoints; a new view has none
+   * @param fed those that count events. The others only move their checkpoints.
+   */
   constructor(
     context: DeriveContext,
     views: ReadonlyMap<Derived, CheckpointRecord | undefined>,
     cacheUse: CacheUse,
+    fed: readonly Derived[] = [...views.keys()],
   ) {
+    this.#fed = fed;
     this.context = context;
     this.views = views;
     this.cacheUse = cacheUse;
     const { scope, environment } = context;
     this.#timer = new StepTimer(scope.clock, environment);
-    for (const [definition, record] of views) {
+    for (const definition of fed) {
+      const record = views.get(definition);
       const totalRowOf = (key: Uint8Array) =>
         record && scope.get(scope.keys.ofCheckpoint('total', record.number, key));
       const keysRowOf = (who: Uint8Array) => record && scope.customerKeysRow(record.number, who);
@@ -141,7 +147,7 @@ export class DeriveStep {
   }
 
   isOfInterest({ aggregateType, type }: RecordedEvent): boolean {
-    for (const definition of this.views.keys()) if (takes(definition, aggregateType, type)) return true;
+    for (const definition of this.#fed) if (takes(definition, aggregateType, type)) return true;
     return false;
   }
 
@@ -151,10 +157,11 @@ export class DeriveStep {
    */
   expectRows(events: readonly { event: RecordedEvent }[], hold: RowHold): void {
     const { keys } = this.context.scope;
-    for (const [definition, record] of this.views) {
+    for (const definition of this.#fed) {
+      const record = this.views.get(definition);
       const concerned = events.filter(({ event }) => takes(definition, event.aggregateType, event.type));
       if (record && definition.kind === 'index' && definition.keysOfEvent !== undefined)
-        for (const { event } of concerned.filter(({ event }) => mayFillIndex(event)))
+        for (const { event } of concerned.filter(({ event }) => mayFillIndex(definition, event)))
           hold.add(keys.ofCheckpoint('customerKeys', record.number, customerPart(event.customerId)));
       for (const customerId of new Set(concerned.map(({ event }) => event.customerId))) {
         if (definition.kind === 'index' && definition.keysOfEvent === undefined) {
@@ -461,10 +468,6 @@ function checkShape(aggregate: Aggregate, event: ProjectedEvent): void {
 
 function notFoldedYet(): RingfoldError {
   return new RingfoldError('UNAVAILABLE', 'the state is not folded yet');
-}
-
-function addressOf(customerId: string): CustomerAddress {
-  return customerAddress('', customerId, customerHash('', customerId));
 }
 
 function stateIn(found: Found | Promise<Found>): unknown {

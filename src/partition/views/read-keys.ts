@@ -14,10 +14,11 @@ import {
 import { decodeKey, encodeKey, LEFT_OUT_KEY, selectKeys } from '../../core/model/ordered-key.js';
 import type { Key } from '../../core/model/view-types.js';
 import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved-names.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, hasKeyRows } from '../../core/stream/checkpoints.js';
 import { poolOf } from '../../core/stream/total-pools.js';
 import { asBuffer, NO_BYTES } from '../../lib/binary/bytes.js';
 import type { ByteRange, PartitionScope, Row } from '../partition-scope.js';
+import { hasKey } from '../rows/key-rows.js';
 import {
   type CustomerAddress,
   customerAddress,
@@ -27,7 +28,7 @@ import {
   type SlotKeys,
 } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { customerPart } from '../write/apply-checkpoint-changes.js';
+import { customerPart } from '../write/checkpoint-changes.js';
 import { lastErasureIndex } from './last-erasure.js';
 
 /** The most rows that one read of a scan returns. */
@@ -37,17 +38,31 @@ const ONE_MORE = Buffer.of(0);
 /** The lowest key that an author can use. */
 const AFTER_LEFT_OUT = encodeKey(-Number.MAX_VALUE);
 
+type StoredIndex = Pick<CheckpointRecord, 'number' | 'fingerprint'>;
+
+/** Whether the index's rows may name removed customers. Ask before reading them, because they may be deleted meanwhile. */
+function mayHaveRemoved(scope: PartitionScope, index: StoredIndex): boolean {
+  return hasKeyRows(index) && scope.keyRows.mayHaveRemoved;
+}
+
 /** Finds the customer of one key without a scan. Returns undefined if the key has several. */
 export function findOne(
   scope: PartitionScope,
-  checkpoint: number,
+  index: StoredIndex,
   key: Uint8Array,
 ): KeyPage | undefined | Promise<KeyPage | undefined> {
+  const checkpoint = index.number;
   if (!scope.filters.mayHave('posting', checkpoint, key)) return NO_PAGE;
   const rowKey = scope.keys.ofCheckpoint('posting', checkpoint, key);
   const read = () => {
+    const isChecked = mayHaveRemoved(scope, index);
     const row = scope.get(rowKey);
-    if (row !== undefined) return pageOfOne(scope, key, row);
+    if (row !== undefined) {
+      const page = pageOfOne(scope, key, row);
+      const isRemoved =
+        isChecked && page?.rows.some(({ who }) => !hasKey(scope, checkpoint, addressOf(who), key));
+      return isRemoved ? NO_PAGE : page;
+    }
     scope.filters.recordMiss('posting', checkpoint, 'search');
     return NO_PAGE;
   };
@@ -64,14 +79,14 @@ function pageOfOne(scope: PartitionScope, key: Uint8Array, row: Uint8Array): Key
 /** A page of customers by their keys in an index. */
 export async function readPostings(
   scope: PartitionScope,
-  checkpoint: number,
+  index: StoredIndex,
   query: KeyQuery,
 ): Promise<KeyPage> {
   // After a split, the rows of moved customers remain for a while.
   const isHere = ({ who }: KeyRow) => scope.keys.has(asBuffer(who).readUInt32BE());
   const { start, end } = query.range;
   const range = { start: Buffer.compare(start, AFTER_LEFT_OUT) < 0 ? AFTER_LEFT_OUT : start, end };
-  return await collect(postings(scope, checkpoint, { ...query, range }), query, isHere);
+  return await collect(livePostings(scope, index, { ...query, range }), query, isHere);
 }
 
 /** The number of customers that an index has left out, and one of them. */
@@ -84,13 +99,14 @@ export interface LeftOut {
 
 export async function readLeftOut(
   scope: PartitionScope,
-  { number: checkpoint, aggregateType }: CheckpointRecord,
+  record: CheckpointRecord,
 ): Promise<LeftOut | undefined> {
+  const { number: checkpoint, aggregateType } = record;
   const count = await countByEncoded(scope, checkpoint, LEFT_OUT_KEY);
   if (count === 0) return undefined;
   const range = { start: LEFT_OUT_KEY, end: AFTER_LEFT_OUT };
   const query = { range, after: undefined, limit: 1, isDescending: false };
-  for await (const { who } of postings(scope, checkpoint, query)) {
+  for await (const { who } of livePostings(scope, record, query)) {
     const { customerId, hash } = addressOf(who);
     if (!scope.keys.has(hash)) continue;
     const erasedAtIndex = await withRows(scope, () => lastErasureIndex(scope, customerId, aggregateType));
@@ -174,6 +190,21 @@ async function* totals(scope: PartitionScope, checkpoint: number, query: KeyQuer
     if (total.expiresAtMs > 0 && total.expiresAtMs <= nowMs) continue;
     yield { key: parseDerivedKey(key).rest, who: NO_BYTES, value: total.value };
   }
+}
+
+/** As `postings`, without removed customers. */
+function livePostings(scope: PartitionScope, index: StoredIndex, query: KeyQuery): AsyncIterable<KeyRow> {
+  const all = postings(scope, index.number, query);
+  return mayHaveRemoved(scope, index) ? withoutRemoved(scope, index.number, all) : all;
+}
+
+async function* withoutRemoved(
+  scope: PartitionScope,
+  checkpoint: number,
+  rows: AsyncIterable<KeyRow>,
+): AsyncIterable<KeyRow> {
+  for await (const row of rows)
+    if (await withRows(scope, () => hasKey(scope, checkpoint, addressOf(row.who), row.key))) yield row;
 }
 
 /**

@@ -2,11 +2,11 @@
 import { decodeTotal } from '../../codec/derived-rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Projection } from '../../core/model/view-types.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, hasKeyRows } from '../../core/stream/checkpoints.js';
 import type { CustomerKeysChange, TotalChange } from '../../core/stream/log-entry.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
 import type { ByteRange, PartitionScope, Row } from '../partition-scope.js';
-import { parseDerivedKey } from '../rows/keys.js';
+import { parseDerivedKey, parseKeyRowKey } from '../rows/keys.js';
 import { movedCustomerOf, rangesWithMoved, totalsOf } from '../split/moved-rows.js';
 import {
   compactRuns,
@@ -82,7 +82,7 @@ export async function movedCustomers(
       const customerId = movedCustomerOf(scope, record, row.key);
       if (customerId === undefined) continue;
       if (record.isByCustomer) totals.push(deletionOf(row));
-      else customers.push({ customerId, keys: [], areAdded: false });
+      else customers.push({ customerId, keys: hasKeyRows(record) ? keysOfRow(row) : [], areAdded: false });
     }
   }
   return { customers, totals };
@@ -117,6 +117,11 @@ export async function compactedTotals(
     }
   }
   return changes;
+}
+
+function keysOfRow(row: Row): Uint8Array[] {
+  const { key } = parseKeyRowKey(row.key);
+  return key.length === 0 ? [] : [key];
 }
 
 function deletionOf({ key }: Row): TotalChange {

@@ -4,7 +4,12 @@ import { beginsUnasked, isBuiltInViewVersion } from '../../core/model/built-in-v
 import { viewsOf } from '../../core/model/rollout.js';
 import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { Projection } from '../../core/model/view-types.js';
-import { type CheckpointRecord, definedFingerprint, isPartial } from '../../core/stream/checkpoints.js';
+import {
+  type CheckpointRecord,
+  definedFingerprint,
+  hasKeyRows,
+  isPartial,
+} from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
@@ -103,10 +108,13 @@ export class Deriver implements EagerViews {
 
   changesEagerView(entry: LogEntry): boolean {
     if (entry.kind !== 'append') return false;
-    const eager = this.environment.model.indexes.filter((view) => view.isEager);
-    return entry.streams.some(({ aggregateType, events }) =>
-      events.some(({ type }) => eager.some((view) => takes(view, aggregateType, type))),
-    );
+    const { model, viewVersions } = this.environment;
+    return entry.streams.some(({ aggregateType, events, keys }) => {
+      const eager = model.indexes.filter(
+        (view) => view.isEager && viewVersions.isKept(view) && !(keys && hasKeyRows(view)),
+      );
+      return events.some(({ type }) => eager.some((view) => takes(view, aggregateType, type)));
+    });
   }
 
   /** Counts until `eagerLag` is at most `lagMax`, or until `untilMs` on the monotonic clock. */
@@ -167,7 +175,9 @@ export class Deriver implements EagerViews {
   counted(view: Derived, index: number): CheckpointRecord | undefined {
     const track = this.trackOf(view);
     const record = track?.views.get(this.definitionOf(view));
-    return record !== undefined && track!.countedIndex >= index && this.isStored(record) ? record : undefined;
+    return record !== undefined && track!.hasCounted(record, index) && this.isStored(record)
+      ? record
+      : undefined;
   }
 
   /** Whether the view may still have rows of customers that a split has moved away. */

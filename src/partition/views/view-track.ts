@@ -2,7 +2,7 @@ import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { canRead, sameViewIn, viewsOf } from '../../core/model/rollout.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, hasKeyRows } from '../../core/stream/checkpoints.js';
 import { hasSharedTotals } from '../../core/stream/checkpoints-chunk.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
@@ -58,12 +58,18 @@ export class Track {
   private changedAtMs: number;
   readonly #lock = new Semaphore(1);
   #isClosed = false;
+  /** Earlier entries may come from a leader with other indexes, so the keys in them prove nothing. */
+  #loadedAtIndex: number;
+  /** The views whose events the feed reads. */
+  #fed: Derived[];
   /** The index that was applied when the track last began to work through a backlog, and the time of that. */
   #backlog: { readonly toIndex: number; readonly sinceMs: number } | undefined;
 
   constructor(context: DeriveContext, views: Map<Derived, CheckpointRecord | undefined>, cursor: Cursor) {
     this.context = context;
     this.views = views;
+    this.#loadedAtIndex = context.scope.appliedIndex;
+    this.#fed = [...views.keys()];
     this.feed = this.openFeed(cursor);
     this.countedIndex = cursor.fromIndex;
     this.savedIndex = cursor.fromIndex;
@@ -131,6 +137,11 @@ export class Track {
     return this.context.scope.clock.monotonicMs() - this.changedAtMs >= IDLE_MS;
   }
 
+  /** Whether a view has counted all events up to `index`, which must be applied. */
+  hasCounted(view: Derived | CheckpointRecord, index: number): boolean {
+    return this.countedIndex >= index || this.#getsKeysFromEntries(view);
+  }
+
   /** Counts the next events. If there are none, saves the checkpoint. */
   advance(): Promise<void> {
     return this.#exclusively(() => this.#advance(), undefined);
@@ -157,10 +168,10 @@ export class Track {
     const wasCaughtUp = this.isCaughtUp;
     this.#backlog ??= { toIndex: derivedAtIndex, sinceMs: scope.clock.monotonicMs() };
     const cacheUse = this.needsScan ? 'peek' : 'fill';
-    const events = await this.readWholeAppends();
+    const events = await this.#readNeededEvents();
     // A removal may precede later events, and an entry derived at this index would hide it.
     this.putBackAfter(derivedAtIndex, events);
-    const newStep = () => new DeriveStep(this.context, this.views, cacheUse);
+    const newStep = () => new DeriveStep(this.context, this.views, cacheUse, this.#fed);
     const expect: ExpectRows = (hold) => newStep().expectRows(events, hold);
     // A build preloads nothing. Most of the rows that it asks for are absent, or next to those that it has just read.
     const loading = this.needsScan ? undefined : scope.preload(expect);
@@ -201,6 +212,8 @@ export class Track {
   absorb(other: Track): void {
     for (const [view, record] of other.views) this.views.set(view, record);
     this.savedIndex = Math.min(this.savedIndex, other.savedIndex);
+    this.#loadedAtIndex = Math.max(this.#loadedAtIndex, other.#loadedAtIndex);
+    this.#fed = [...this.views.keys()];
     void other.close();
     this.restartAt(this.feed.cursor);
   }
@@ -224,6 +237,30 @@ export class Track {
         throw thrown;
       }
     });
+  }
+
+  /** Whether the keys of all events that the track has not counted were stored with those events. */
+  #getsKeysFromEntries(view: Derived | CheckpointRecord): boolean {
+    if (!hasKeyRows(view)) return false;
+    const keylessIndex = this.context.scope.keyRows.lastKeylessIndex(view.aggregateType);
+    return this.countedIndex >= Math.max(keylessIndex, this.#loadedAtIndex);
+  }
+
+  /** Reads a step, without the events that only views with stored keys would need. */
+  async #readNeededEvents(): Promise<FedEvent[]> {
+    const { cursor } = this.feed;
+    const needy = () => [...this.views.keys()].filter((view) => !this.#getsKeysFromEntries(view));
+    const isFed = (views: readonly Derived[]) => views.every((view) => this.#fed.includes(view));
+    for (let views = needy(); ; ) {
+      if (!isFed(views) || views.length < this.#fed.length) {
+        this.#fed = views;
+        this.restartAt(cursor);
+      }
+      const events = await this.readWholeAppends();
+      // The feed may have passed a commit without keys that was applied meanwhile.
+      views = needy();
+      if (isFed(views)) return events;
+    }
   }
 
   /** Reads one step and the rest of its last append, because readers see an append whole or not at all. */
@@ -384,7 +421,7 @@ export class Track {
 
   private openFeed(cursor: Cursor): CursorFeed {
     const { scope, environment } = this.context;
-    const filter = filterOf([...this.views.keys()]);
+    const filter = filterOf(this.#fed.length > 0 ? this.#fed : [...this.views.keys()]);
     // The new definition of a view may count an event that the previous model lacks, so none may be skipped.
     const eventTypes = this.isPrevious ? new Set<string>() : filter.eventTypes;
     return new CursorFeed(scope, environment.model, { ...filter, eventTypes }, cursor);

@@ -12,6 +12,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyPage, KeyQuery, RunMatches } from '../../core/key-pages.js';
 import type { Index, Key, Projection } from '../../core/model/view-types.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
 import { andThen } from '../../lib/async/reply.js';
 import { startEach } from '../../lib/async/start-each.js';
@@ -115,7 +116,7 @@ export class ViewsJob implements Job {
       const oneKey = definition?.kind === 'index' && after === undefined ? equals : undefined;
       const record =
         oneKey && typeof index === 'number' ? this.deriver.counted(definition!, index) : undefined;
-      const found = record && findOne(scope, record.number, oneKey!);
+      const found = record && findOne(scope, record, oneKey!);
       if (found instanceof Promise)
         return found.then((late) => late ?? this.readPage(scope, query, oneKey, context, index));
       return found ?? this.readPage(scope, query, oneKey, context, index);
@@ -130,7 +131,7 @@ export class ViewsJob implements Job {
    */
   findKeys(run: RunKeys, matches: RunMatches): void | Promise<void> {
     const scope = new PartitionScope(this.copy);
-    const find = (checkpoint: number | undefined, { key, at }: RunKey) =>
+    const find = (checkpoint: CheckpointRecord | undefined, { key, at }: RunKey) =>
       andThen(checkpoint === undefined ? undefined : findOne(scope, checkpoint, key), (page) => {
         if (page === undefined) matches[at] = undefined;
         else for (const { who } of page.rows) matches[at]?.push(who);
@@ -144,18 +145,17 @@ export class ViewsJob implements Job {
     return scope.read(() => andThen(scope.readIndex(), findAll));
   }
 
-  /** Returns the number of the index's checkpoint once it has reached `readIndex`, or undefined if it cannot do so soon. */
+  /** Returns the index's checkpoint once it has reached `readIndex`, or undefined if it cannot do so soon. */
   #checkpointForRun(
     scope: PartitionScope,
     index: Index,
     readIndex: number,
-  ): number | undefined | Promise<number | undefined> {
+  ): CheckpointRecord | undefined | Promise<CheckpointRecord | undefined> {
     const counted = this.deriver.counted(index, readIndex);
-    if (counted !== undefined || !isBuilt(scope, index)) return counted?.number;
-    return this.deriver.reach(index, readIndex, scope.clock.monotonicMs() + RUN_PATIENCE_MS).then(
-      ({ number }) => number,
-      () => undefined,
-    );
+    if (counted !== undefined || !isBuilt(scope, index)) return counted;
+    return this.deriver
+      .reach(index, readIndex, scope.clock.monotonicMs() + RUN_PATIENCE_MS)
+      .catch(() => undefined);
   }
 
   /** Resolves when these applied writes may be answered. Undefined if they may be now. See `WritePacer`. */
@@ -256,9 +256,6 @@ export class ViewsJob implements Job {
     const record = await (wasBuilt ? reached : within(scope.clock, patienceMs, reached));
     if (record === undefined) throw beingBuilt(definition);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
-    return (
-      (oneKey && (await findOne(scope, record.number, oneKey))) ??
-      (await readPostings(scope, record.number, query))
-    );
+    return (oneKey && (await findOne(scope, record, oneKey))) ?? (await readPostings(scope, record, query));
   }
 }

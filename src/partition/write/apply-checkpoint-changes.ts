@@ -1,28 +1,16 @@
 import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
-import {
-  decodeCustomerKeys,
-  decodePosting,
-  encodeCustomerKeys,
-  encodePosting,
-  encodeTotal,
-} from '../../codec/derived-rows.js';
+import { encodeEntryIndex, encodeTotal } from '../../codec/derived-rows.js';
 import { customerHash } from '../../core/hash.js';
-import { LIMITS } from '../../core/limits.js';
 import { decodeKey, encodeKey } from '../../core/model/ordered-key.js';
-import type { CheckpointRecord, Checkpoints, Posting } from '../../core/stream/checkpoints.js';
-import type {
-  CheckpointChange,
-  CustomerKeysChange,
-  RedactEntry,
-  SetEntry,
-} from '../../core/stream/log-entry.js';
+import { type CheckpointRecord, type Checkpoints, hasKeyRows } from '../../core/stream/checkpoints.js';
+import type { AppendEntry, CheckpointChange, RedactEntry, SetEntry } from '../../core/stream/log-entry.js';
 import { headOf, redactedAtIndex } from '../../core/stream/records.js';
-import { areShortBytesEqual, latin1Text, NO_BYTES } from '../../lib/binary/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
-import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
-import { ERASED_BY_REDACTION, type Erasure } from './apply-append.js';
+import { addressOf, type CustomerAddress, type SlotKeys } from '../rows/keys.js';
+import { ERASED_BY_REDACTION, ERASED_FROM_LOG, type Erasure } from './apply-append.js';
+import { CheckpointChanges } from './checkpoint-changes.js';
 import type { Outcome } from './outcome.js';
 
 interface SetRows {
@@ -68,6 +56,13 @@ export function applyRestoredSet(entry: SetEntry, index: number, rows: SetRows, 
 function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRows, batch: RowBatch): void {
   const next = advance(rows.checkpoints.latest(), entry, index);
   const changes = new CheckpointChanges(rows.checkpoints, rows.keys);
+  for (const removed of entry.removedKeys ?? []) {
+    const address = addressOf(removed.customerId);
+    const isStored = next.keepers.some(({ number }) => number === removed.checkpoint);
+    // Erasure may be over if the keys were deleted before, and this entry names them again.
+    if (!isStored || !changes.deleteRemovedKeys(address, removed))
+      gone.late.push({ address, removed: ERASED_FROM_LOG });
+  }
   for (const change of entry.keepers) {
     const checkpoint = next.keepers.find(({ id }) => id === change.id)!;
     const isGone = (customerId: string) => gone.has(customerId, checkpoint.aggregateType);
@@ -75,7 +70,13 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
     const hasLeft = (customerId: string) => !rows.keys.has(customerHash('', customerId));
     for (const customer of change.customers) {
       const { customerId } = customer;
-      if (hasLeft(customerId)) changes.setKeys(checkpoint.number, { customerId, keys: [], areAdded: false });
+      if (hasKeyRows(checkpoint)) {
+        const address = addressOf(customerId);
+        if (hasLeft(customerId)) changes.deleteMovedKeys(checkpoint.number, address, customer.keys);
+        else if (!isGone(customerId))
+          for (const key of customer.keys) changes.addKey(checkpoint.number, address, key, index);
+      } else if (hasLeft(customerId))
+        changes.setKeys(checkpoint.number, { customerId, keys: [], areAdded: false });
       else if (!isGone(customerId)) changes.setKeys(checkpoint.number, customer);
     }
     for (const { key, value, expiresAtMs } of change.totals) {
@@ -91,9 +92,38 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
   changes.writeTo(batch);
 }
 
-/** Reads all that views and consumers keep under a customer's name. The returned function deletes it. */
+/** Reads the rows that an append's keys change. Returns the changes, or undefined if there are none. */
+export function addingKeys(
+  { streams }: AppendEntry,
+  address: CustomerAddress,
+  index: number,
+  { checkpoints, keys }: { checkpoints: CheckpointRows; keys: SlotKeys },
+): { writeTo(batch: RowBatch): void } | undefined {
+  let changes: CheckpointChanges | undefined;
+  for (const stream of streams) {
+    let isKeyless = stream.keys === undefined;
+    for (const { checkpoint, key } of stream.keys ?? NO_KEYS) {
+      // The index may have been dropped and begun again since the entry was made.
+      if (!checkpoints.latest().keepers.some(({ number }) => number === checkpoint)) isKeyless = true;
+      else {
+        changes ??= new CheckpointChanges(checkpoints, keys);
+        changes.addKey(checkpoint, address, key, index);
+      }
+    }
+    if (isKeyless) checkpoints.keyRows.recordKeyless(stream.aggregateType, index);
+  }
+  return changes;
+}
+
+const NO_KEYS: readonly never[] = [];
+
+/**
+ * Reads all that views and consumers keep under a customer's name. The returned function deletes it, and hides the key
+ * rows.
+ */
 export function keptOf(
   address: CustomerAddress,
+  index: number,
   rows: { checkpoints: CheckpointRows; keys: SlotKeys },
 ): (aggregateTypes: readonly string[], batch: RowBatch) => void {
   const { keepers } = rows.checkpoints.latest();
@@ -102,6 +132,8 @@ export function keptOf(
     const { customerId } = address;
     if (checkpoint.isByCustomer)
       changes.put(rows.keys.ofCheckpoint('total', checkpoint.number, encodeKey(customerId)), null);
+    else if (hasKeyRows(checkpoint))
+      changes.put(rows.keys.removedKeys(checkpoint.number, address), encodeEntryIndex(index));
     else changes.setKeys(checkpoint.number, { customerId, keys: [], areAdded: false });
     return { aggregateType: checkpoint.aggregateType, changes };
   });
@@ -113,13 +145,19 @@ export function keptOf(
 
 /** Reads a customer's keys in some indexes. The returned function replaces them. */
 export function replacingKeys(
-  customerId: string,
+  address: CustomerAddress,
+  index: number,
   indexes: RedactEntry['indexes'],
   rows: { checkpoints: CheckpointRows; keys: SlotKeys },
 ): (batch: RowBatch) => void {
   const changes = new CheckpointChanges(rows.checkpoints, rows.keys);
-  for (const { checkpoint, keys } of indexes)
-    changes.setKeys(checkpoint, { customerId, keys, areAdded: false });
+  const { keepers } = rows.checkpoints.latest();
+  for (const { checkpoint, keys, deletedKeys = [] } of indexes) {
+    if (hasKeyRows(keepers.find(({ number }) => number === checkpoint)!)) {
+      for (const key of deletedKeys) changes.deleteKey(checkpoint, address, key);
+      for (const key of keys) changes.addKey(checkpoint, address, key, index);
+    } else changes.setKeys(checkpoint, { customerId: address.customerId, keys, areAdded: false });
+  }
   return (batch) => changes.writeTo(batch);
 }
 
@@ -200,7 +238,7 @@ class GoneCustomers {
   private inspect(customerId: string, aggregateType: string): void {
     const name = `${aggregateType}\0${customerId}`;
     if (this.isGone.has(name)) return;
-    const address = customerAddress('', customerId, customerHash('', customerId));
+    const address = addressOf(customerId);
     if (!this.keys.has(address.hash)) {
       this.hasLeavers = true;
       return void this.isGone.set(name, true);
@@ -217,121 +255,4 @@ class GoneCustomers {
     if (wasRemoved) this.late.push({ address, removed });
     this.isGone.set(name, !isThere || wasRemoved);
   }
-}
-
-/** The row of a key while an entry changes it. Many customers may share a key, so it is decoded and encoded once. */
-interface OpenPosting {
-  readonly rowKey: Buffer;
-  customerId: string;
-  more: number;
-}
-
-/** The rows to put. Later changes see the earlier ones. */
-class CheckpointChanges {
-  private readonly rows: CheckpointRows;
-  private readonly keys: SlotKeys;
-  private readonly changed = new Map<string, { key: Buffer; value: Uint8Array | null }>();
-  private readonly postings = new Map<string, OpenPosting>();
-
-  constructor(rows: CheckpointRows, keys: SlotKeys) {
-    this.rows = rows;
-    this.keys = keys;
-  }
-
-  writeTo(batch: RowBatch): void {
-    for (const [text, { key, value }] of this.changed) this.rows.put(batch, key, value, text);
-    for (const [text, posting] of this.postings) {
-      const isEmpty = posting.customerId === '' && posting.more === 0;
-      this.rows.put(batch, posting.rowKey, isEmpty ? null : encodePosting(posting), text);
-    }
-  }
-
-  put(key: Buffer, value: Uint8Array | null): void {
-    this.changed.set(latin1Text(key), { key, value });
-  }
-
-  /**
-   * Deletes a row only if it exists. Even a deletion writes its key to the disk, where it would name a customer who was
-   * erased.
-   */
-  deleteIfPresent(key: Buffer): void {
-    if (this.read(key) !== undefined) this.put(key, null);
-  }
-
-  setKeys(checkpoint: number, { customerId, keys, areAdded }: CustomerKeysChange): void {
-    const who = customerPart(customerId);
-    const rowKey = this.keys.ofCheckpoint('customerKeys', checkpoint, who);
-    const text = latin1Text(rowKey);
-    const changed = this.changed.get(text);
-    const row = changed
-      ? (changed.value ?? undefined)
-      : this.rows.indexRow('latest', 'customerKeys', checkpoint, who);
-    const before = row === undefined ? [] : decodeCustomerKeys(row);
-    const left = areAdded ? before : before.filter(isAmong(keys));
-    const isStored = isAmong(before);
-    const added = keys.filter((key) => !isStored(key));
-    if (added.length === 0 && left.length === before.length) return;
-    const after = left.concat(added).slice(-LIMITS.eventKeysPerCustomerMax);
-    const isKept = isAmong(after);
-    for (const key of before) if (!isKept(key)) this.removePosting(checkpoint, key, customerId, who);
-    for (const key of added) if (isKept(key)) this.addPosting(checkpoint, key, customerId, who);
-    this.changed.set(text, { key: rowKey, value: after.length === 0 ? null : encodeCustomerKeys(after) });
-  }
-
-  private addPosting(checkpoint: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
-    const posting = this.postingOf(checkpoint, key);
-    if (posting.customerId === '') {
-      posting.customerId = customerId;
-      return;
-    }
-    posting.more++;
-    this.put(this.keys.ofCheckpoint('posting', checkpoint, key, who), NO_BYTES);
-  }
-
-  private removePosting(checkpoint: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
-    const posting = this.postingOf(checkpoint, key);
-    if (posting.customerId === customerId) {
-      posting.customerId = '';
-    } else if (posting.more > 0) {
-      posting.more--;
-      this.put(this.keys.ofCheckpoint('posting', checkpoint, key, who), null);
-    }
-  }
-
-  private postingOf(checkpoint: number, key: Uint8Array): OpenPosting {
-    const rowKey = this.keys.ofCheckpoint('posting', checkpoint, key);
-    const text = latin1Text(rowKey);
-    let posting = this.postings.get(text);
-    if (posting === undefined) {
-      const row = this.rows.indexRow('latest', 'posting', checkpoint, key);
-      const { customerId, more } = row === undefined ? NOBODY : decodePosting(row);
-      posting = { rowKey, customerId, more };
-      this.postings.set(text, posting);
-    }
-    return posting;
-  }
-
-  private read(key: Buffer): Uint8Array | undefined {
-    const changed = this.changed.get(latin1Text(key));
-    return changed === undefined ? this.rows.latestRow(key) : (changed.value ?? undefined);
-  }
-}
-
-const NOBODY: Posting = { customerId: '', more: 0 };
-
-/** Most customers have one or two keys, which are compared faster than a set of them is made. */
-const COMPARED_KEYS_MAX = 4;
-
-function isAmong(keys: readonly Uint8Array[]): (key: Uint8Array) => boolean {
-  if (keys.length <= COMPARED_KEYS_MAX) return (key) => keys.some((one) => areShortBytesEqual(one, key));
-  const texts = new Set(keys.map(latin1Text));
-  return (key) => texts.has(latin1Text(key));
-}
-
-/** Names a customer in the key of a view's row. The hash comes first, so that a range of customers lies together. */
-export function customerPart(customerId: string): Uint8Array {
-  const part = Buffer.allocUnsafe(4 + Buffer.byteLength(customerId));
-  part.writeUInt32BE(customerHash('', customerId));
-  part.write(customerId, 4);
-  return part;
 }

@@ -56,6 +56,7 @@ import { answeredStreams, firstAnswer, stagedDigest } from './answer-after-stage
 import { checkStoredRequest } from './compare-retry.js';
 import { foreseenWrite } from './deferred-write.js';
 import { type Answerer, EntryRuns, type Pace, type WriteCall } from './entry-runs.js';
+import { EventKeyWriter } from './event-keys.js';
 import type { Outcome } from './outcome.js';
 import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
 import { expectRowsOfCustomer } from './rows-to-prefetch.js';
@@ -96,7 +97,8 @@ export class CustomerWrites {
     this.positions = positions;
     this.#removals = removals;
     const hasRules = environment.model.aggregates.some(({ rules }) => rules !== undefined);
-    this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined, pace);
+    const eventKeys = new EventKeyWriter(environment.model, copy);
+    this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined, pace, eventKeys);
     this.rules = hasRules ? new RuleCheckedWrites(environment, copy, reads, this.runs) : undefined;
   }
 

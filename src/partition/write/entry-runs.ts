@@ -4,6 +4,7 @@ import type { LogEntry } from '../../core/stream/log-entry.js';
 import { andThen, type Reply, relay } from '../../lib/async/reply.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
 import type { PartitionCopy } from '../partition-copy.js';
+import type { EventKeyWriter } from './event-keys.js';
 import type { Outcome } from './outcome.js';
 import type { UnansweredEntries } from './unanswered-entries.js';
 
@@ -47,11 +48,18 @@ export class EntryRuns {
   private readonly delayed = new ChurningMap<string, Promise<void>>();
   readonly #unanswered: UnansweredEntries | undefined;
   readonly #pace: Pace;
+  readonly #eventKeys: EventKeyWriter;
   /** The outcomes of the runs with appends that the log is working on. */
   readonly #appending = new ChurningMap<readonly Proposal[], Promise<unknown>>();
 
   /** @param unanswered needed only for `whenAnswered` */
-  constructor(copy: PartitionCopy, unanswered: UnansweredEntries | undefined, pace: Pace) {
+  constructor(
+    copy: PartitionCopy,
+    unanswered: UnansweredEntries | undefined,
+    pace: Pace,
+    eventKeys: EventKeyWriter,
+  ) {
+    this.#eventKeys = eventKeys;
     this.#pace = pace;
     this.#unanswered = unanswered;
     this.copy = copy;
@@ -126,6 +134,7 @@ export class EntryRuns {
   }
 
   private gather(proposal: Proposal): void {
+    if (proposal.entry.kind === 'append') this.#eventKeys.addTo(proposal.entry);
     this.#unanswered?.add(proposal.entry.customerId);
     if (this.waiting !== undefined) {
       this.waiting.push(proposal);

@@ -102,7 +102,7 @@ function checkedStream(
   const checked = new Array<EntryEvent>(events.length);
   for (let at = 0; at < events.length; at++) checked[at] = checkedEvent(events[at]!, at, aggregate);
   // The tail keeps the type of each commit, so all share the model's string.
-  return { aggregateType: aggregate.type, expected, events: checked };
+  return { aggregateType: aggregate.type, expected, events: checked, keys: undefined };
 }
 
 function valueWrites(values: readonly ValueChange[], nowMs: number): ValueWrite[] {

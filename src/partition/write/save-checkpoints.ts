@@ -1,7 +1,7 @@
 import { encodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import type { SetEntry } from '../../core/stream/log-entry.js';
+import type { RemovedKeys, SetEntry } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
 import type { PartitionScope } from '../partition-scope.js';
@@ -31,7 +31,7 @@ export function isWorthSaving(
 export async function saveCheckpoints(
   scope: PartitionScope,
   cursor: Cursor,
-  changes: Pick<SetEntry, 'keepers' | 'derivedAtIndex' | 'dropped' | 'isRedefining'>,
+  changes: Pick<SetEntry, 'keepers' | 'derivedAtIndex' | 'dropped' | 'isRedefining' | 'removedKeys'>,
 ): Promise<boolean> {
   const outcome = await proposePatiently(scope, {
     kind: 'set',
@@ -46,6 +46,16 @@ export async function saveCheckpoints(
   assert(outcome.kind === 'set', 'a set entry becomes a change of checkpoints');
   if (outcome.isApplied) await scope.whenApplied(outcome.index);
   return outcome.isApplied;
+}
+
+/** Deletes key rows, and waits until that can be read. @throws UNAVAILABLE if a split or a restore came first */
+export async function deleteRemovedKeys(
+  scope: PartitionScope,
+  removedKeys: readonly RemovedKeys[],
+): Promise<void> {
+  const changes = { keepers: [], dropped: [], derivedAtIndex: scope.appliedIndex, removedKeys };
+  if (!(await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes)))
+    throw new RingfoldError('UNAVAILABLE', 'the partition has changed meanwhile');
 }
 
 /** Drops views with all their rows. A model that has them builds them again. */

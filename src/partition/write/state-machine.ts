@@ -6,6 +6,7 @@ import { customerHash } from '../../core/hash.js';
 import { isReserved } from '../../core/reserved-names.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type {
+  AppendEntry,
   LogEntry,
   RedactEntry,
   RemoveEntry,
@@ -40,10 +41,10 @@ import { movedOn } from '../split/moved-customer-error.js';
 import type { Splitting } from '../split/splitting.js';
 import type { ExpiryJob } from '../values/expiry-job.js';
 import { type AppendDecision, applyAppend, ERASED_FROM_LOG, type Erasure } from './apply-append.js';
-import { applySet, keptOf } from './apply-checkpoint-changes.js';
+import { addingKeys, applySet, keptOf } from './apply-checkpoint-changes.js';
 import { BusyCustomers } from './busy-customers.js';
 import type { Outcome } from './outcome.js';
-import { expectRowsOfCustomer, expectRowsOfSet } from './rows-to-prefetch.js';
+import { expectRowsOfCustomer, expectRowsOfKeys, expectRowsOfSet } from './rows-to-prefetch.js';
 import { EVERY_CUSTOMER, UnpublishedEntries } from './unpublished-entries.js';
 
 export interface StateMachineOptions {
@@ -137,14 +138,15 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       if (entry.kind === 'split') return this.applySplit(entry, index, batch);
       if (entry.kind === 'set') {
         // To drop an index or projection, nothing needs to be derived.
-        if (entry.keepers.length > 0 && splitting.isOfEarlierRange(entry.derivedAtIndex)) {
+        const isDerived = entry.keepers.length > 0 || entry.removedKeys !== undefined;
+        if (isDerived && splitting.isOfEarlierRange(entry.derivedAtIndex)) {
           // The entry predates a split and may hold keys of customers who have left, so it must be cleared from the
           // log.
           this.applied.push({ kind: 'leftover' });
           return { kind: 'set', isApplied: false, index };
         }
         // Ignore an entry that was derived before a restore, because the restore has replaced its views.
-        if (entry.keepers.length > 0 && entry.derivedAtIndex < restoration.latest.restoredAtIndex)
+        if (isDerived && entry.derivedAtIndex < restoration.latest.restoredAtIndex)
           return { kind: 'set', isApplied: false, index };
         const { rows: customers, checkpoints, keys } = this.target;
         const { outcome, gone } = applySet(entry, index, { customers, checkpoints, keys }, batch);
@@ -170,7 +172,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       }
       const decision =
         entry.kind === 'append'
-          ? applyAppend(entry, address, index, rows, batch)
+          ? this.#applyAppend(entry, address, index, batch)
           : entry.kind === 'cut'
             ? applyTruncation(entry, address, index, this.target, batch)
             : applyRestore(entry, address, index, this.target, batch);
@@ -190,7 +192,11 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     if (entry.kind === 'set') expectRowsOfSet(entry, target, hold);
     else if (entry.kind === 'restoration') {
       if (entry.step.kind === 'keepers') expectRowsOfSet(entry.step.set, target, hold);
-    } else if (entry.kind !== 'split') expectRowsOfCustomer(entry, addressOf(entry), target, hold);
+    } else if (entry.kind !== 'split') {
+      const address = addressOf(entry);
+      expectRowsOfCustomer(entry, address, target, hold);
+      if (entry.kind === 'append') expectRowsOfKeys(entry, address, target, hold);
+    }
   }
 
   putJournal(batch: RowBatch, appliedIndex: number): void {
@@ -280,6 +286,13 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.options.expiry.expect(0);
   }
 
+  #applyAppend(entry: AppendEntry, address: CustomerAddress, index: number, batch: RowBatch): AppendDecision {
+    const added = addingKeys(entry, address, index, this.target);
+    const decision = applyAppend(entry, address, index, this.target.rows, batch);
+    if (decision.commits.length > 0) added?.writeTo(batch);
+    return decision;
+  }
+
   private putCommits(
     { outcome, commits, erasures, removals, expiresAtMs }: AppendDecision,
     address: CustomerAddress,
@@ -303,6 +316,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
         isHistory,
       } as const;
       this.target.rows.putCommit(batch, address, applied);
+      if (isHistory) this.copy.checkpoints.keyRows.recordKeyless(aggregateType, index);
       this.applied.push(applied);
       if (!isHistory && !isReserved(aggregateType)) this.busyCustomers.count(customerId);
       if (!retention.hasLimit(aggregateType)) continue;
@@ -334,7 +348,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   }
 
   private applyRemove(entry: RemoveEntry, address: CustomerAddress, index: number, batch: RowBatch): Outcome {
-    const forget = keptOf(address, this.target);
+    const forget = keptOf(address, index, this.target);
     const { outcome, removed } = applyRemove(entry, address, index, this.target, batch);
     forget(
       removed.map(({ aggregateType }) => aggregateType),

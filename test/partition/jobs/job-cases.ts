@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import { z } from 'zod';
 import { customerHash } from '../../../src/core/hash.js';
 import { createModel, customer, defineAggregate } from '../../../src/core/model/index.js';
+import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import { identity } from '../../../src/features/identity/aggregates.js';
 import { Marks, marksIndex } from '../../../src/features/identity/sale-marks.js';
@@ -98,6 +99,23 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
       },
       isPrepared: ({ node }) => node.node.partitions.length === 2 && !node.node.record?.splits?.length,
       isDone: ({ node }) => tracesOf(HIGHEST, node, node.disk.placeOf(groupOf(0)).slot).length === 0,
+    },
+  ],
+  removedKeys: [
+    {
+      work: 'deletes the keys of a removed customer',
+      options: { model: builtInModel },
+      prepare: async (trial) => {
+        const { queries, store } = trial.node.node;
+        const ids = Array.from({ length: 300 }, (_, at) => `erased-${at}`);
+        await placeOrders(trial.node, ERASED, ...ids);
+        await queries.find(
+          { index: 'order', keys: {}, limit: 1, pageToken: '', isDescending: false },
+          anyCall,
+        );
+        await store.remove({ customerId: ERASED }, anyCall);
+      },
+      isDone: ({ cluster }) => cluster.nodes.every((node) => tracesOf('erased-', node).length === 0),
     },
   ],
   splitCopy: [

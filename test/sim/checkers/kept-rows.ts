@@ -10,9 +10,14 @@ import type { KeyRange } from '../../../src/core/key-range.js';
 import { decodeKey } from '../../../src/core/model/ordered-key.js';
 import { CUSTOMER_STATE_LIMITS } from '../../../src/core/shop/customer-state.js';
 import { asBuffer } from '../../../src/lib/binary/bytes.js';
-import { kindAndSlotOf, parseDerivedKey, ROW_KINDS } from '../../../src/partition/rows/keys.js';
+import {
+  kindAndSlotOf,
+  parseDerivedKey,
+  parseKeyRowKey,
+  ROW_KINDS,
+} from '../../../src/partition/rows/keys.js';
 import { kindsWhere } from '../../../src/partition/rows/row-kinds.js';
-import { customerPart } from '../../../src/partition/write/apply-checkpoint-changes.js';
+import { customerPart } from '../../../src/partition/write/checkpoint-changes.js';
 import type { StoreImage } from '../../support/sorted-store.js';
 import { type FinalStreams, type History, REMOVED } from '../history.js';
 import { type Asked, countedIn } from '../sim-questions.js';
@@ -107,7 +112,10 @@ function readRows(rows: readonly KeptRow[], range: KeyRange): Omit<KeptRows, 'no
           keys.map((one) => String(decodeKey(one).key)),
         );
       for (const one of keys) byCustomer.add(placeOf(checkpoint, one, rest));
-    } else {
+    } else if (kind === ROW_KINDS.eventKey) {
+      const { address, key: own } = parseKeyRowKey(key);
+      byCustomer.add(placeOf(checkpoint, own, customerPart(address.customerId)));
+    } else if (kind === ROW_KINDS.posting) {
       const { length } = decodeKey(rest);
       const [posted, who] = [rest.subarray(0, length), rest.subarray(length)];
       const ownKey = placeOf(checkpoint, posted, NOBODY);

@@ -1,0 +1,131 @@
+/** The keys of orders in a cluster, while the deletion of a removed customer's keys is held up. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { decodeLogEntry } from '../../src/codec/log-entry.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
+import type { JobObserver } from '../../src/partition/jobs.js';
+import { CheckpointChanges } from '../../src/partition/write/checkpoint-changes.js';
+import { anyCall } from '../support/open-node.js';
+import { Cluster } from './support/cluster.js';
+import { LEAVING, placeOrders, STAYING, tracesOf } from './support/customers.js';
+import { carries } from './support/log-entries.js';
+import { letViewsRest, nodesByRole } from './support/steps.js';
+import type { StoryNode } from './support/story-node.js';
+
+const ERASE_WITHIN_MS = 1000;
+const [KEPT, REMOVED, DEPARTED] = [STAYING[0]!, STAYING[1]!, LEAVING[0]!];
+const secrets = (count: number) => Array.from({ length: count }, (_, at) => `secret-${at}`);
+
+async function startShop() {
+  let held: PromiseWithResolvers<void> | undefined;
+  const jobObserver: JobObserver = { observe: (job) => (job === 'removedKeys' ? held?.promise : undefined) };
+  const cluster = new Cluster({
+    model: builtInModel,
+    settings: { eraseWithinMs: ERASE_WITHIN_MS },
+    parts: { jobObserver },
+  });
+  await cluster.start('a', 'b', 'c');
+  const [leader, follower] = await nodesByRole(cluster);
+  await cluster.run(placeOrders(leader, KEPT, 'kept'));
+  await letViewsRest(cluster);
+  return {
+    cluster,
+    leader,
+    follower,
+    hold: () => {
+      held = Promise.withResolvers();
+    },
+    release: () => {
+      held?.resolve();
+      held = undefined;
+    },
+    remove: (customerId: string) => cluster.run(leader.node.store.remove({ customerId }, anyCall)),
+    async find(equals?: string, { node }: StoryNode = leader): Promise<string[]> {
+      const request = { index: 'order', keys: { equals }, limit: 1000, pageToken: '', isDescending: false };
+      const { customers } = await cluster.run(node.queries.find(request, anyCall));
+      return customers.map(({ key, customerId }) => `${key} ${customerId}`);
+    },
+    tracesOfSecrets: () => cluster.running.flatMap((node) => tracesOf('secret', node)),
+  };
+}
+
+test('an order needs no second entry, and a search for it waits for none', async () => {
+  const { cluster, leader, find } = await startShop();
+  const saves = cluster.network.hold((sent) => carries('set', sent));
+  await cluster.run(placeOrders(leader, KEPT, 'new'));
+  expect(await find('new')).toEqual([`new ${KEPT}`]);
+  await cluster.until('the views save their position', () => saves.hasCaught);
+  const entries = saves.caught.flatMap(({ message }) =>
+    message?.kind === 'append_request' ? message.entries : [],
+  );
+  const changes = entries.flatMap((entry) => {
+    const decoded = entry.kind === 'command' ? decodeLogEntry(entry.payload.encoded) : undefined;
+    return decoded?.kind === 'set' ? decoded.keepers : [];
+  });
+  expect(changes.length).toBeGreaterThan(0);
+  expect(changes.flatMap(({ customers }) => customers)).toEqual([]);
+});
+
+test('a removed customer is not found, and is erased only with its last key', async () => {
+  const { cluster, leader, hold, release, remove, find, tracesOfSecrets } = await startShop();
+  await cluster.run(placeOrders(leader, REMOVED, ...secrets(990), 'kept', 'again'));
+  hold();
+  await remove(REMOVED);
+  expect([await find('secret-1'), await find('kept'), await find()]).toEqual([
+    [],
+    [`kept ${KEPT}`],
+    [`kept ${KEPT}`],
+  ]);
+  await cluster.run(placeOrders(leader, REMOVED, 'again'));
+  await cluster.pass(3 * ERASE_WITHIN_MS);
+  expect(await find()).toEqual([`again ${REMOVED}`, `kept ${KEPT}`]);
+  for (const { disk } of cluster.nodes) expect(disk.rows({ kind: 'erasure' })).not.toEqual([]);
+
+  const steps = vi.spyOn(CheckpointChanges.prototype, 'deleteRemovedKeys');
+  onTestFinished(() => steps.mockRestore());
+  release();
+  await cluster.pass(3 * ERASE_WITHIN_MS);
+  expect(Math.max(...steps.mock.calls.map(([, { keys }]) => keys.length))).toBe(256);
+  expect(tracesOfSecrets()).toEqual([]);
+  expect(await find()).toEqual([`again ${REMOVED}`, `kept ${KEPT}`]);
+});
+
+test('the next leader hides and deletes the keys of a removal', async () => {
+  const { cluster, leader, follower, hold, release, remove, find, tracesOfSecrets } = await startShop();
+  await cluster.run(placeOrders(leader, REMOVED, ...secrets(600)));
+  hold();
+  await remove(REMOVED);
+  leader.crash();
+  await cluster.until('another node leads', () =>
+    cluster.running.some(({ node }) => node.engine.ownership.owns(0)),
+  );
+  await cluster.pass(ERASE_WITHIN_MS);
+  expect(await find(undefined, follower)).toEqual([`kept ${KEPT}`]);
+
+  release();
+  await cluster.run(leader.start());
+  await cluster.eventually('the keys are erased', () => tracesOfSecrets().length === 0);
+});
+
+test('a split leaves each half with the keys of its own customers, and none of a removed one', async () => {
+  const { cluster, leader, hold, release, remove, find, tracesOfSecrets } = await startShop();
+  const stayer = LEAVING[1]!;
+  for (const id of [REMOVED, DEPARTED]) await cluster.run(placeOrders(leader, id, ...secrets(500), 'kept'));
+  await cluster.run(placeOrders(leader, stayer, 'kept'));
+  hold();
+  for (const id of [REMOVED, DEPARTED]) await remove(id);
+  await cluster.run(leader.node.admin.splitPartition({ partition: 0 }));
+  await cluster.until('the partition is split', () =>
+    cluster.nodes.every(({ node }) => node.partitions.length === 2),
+  );
+  await cluster.settle();
+  const expected = [`kept ${KEPT}`, `kept ${stayer}`];
+  expect(await find()).toEqual(expected);
+
+  release();
+  await cluster.eventually('the keys are erased', () => tracesOfSecrets().length === 0);
+  await cluster.eventually('each key is stored once', () =>
+    cluster.nodes.every(({ disk }) => disk.rows({ kind: 'eventKey' }).length === 2),
+  );
+  expect(await find()).toEqual(expected);
+  expect(cluster.nodes.flatMap(({ disk }) => disk.rows({ kind: 'removedKeys' }))).toEqual([]);
+});
