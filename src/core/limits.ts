@@ -95,8 +95,8 @@ export const LIMITS = {
   /** @limit common Keys per customer in an index. The customer is left out, and `ringfold status` reports it. */
   keysPerCustomerMax: 256,
   /**
-   * @limit common Keys per customer in an index that takes its keys from events. The oldest keys, such as order
-   * numbers, stop finding the customer, and `ringfold status` reports it.
+   * @limit common Keys per customer in your index with `eventKeys`. The oldest keys stop
+   * finding the customer, and `ringfold status` reports it.
    */
   eventKeysPerCustomerMax: 1000,
   /**

@@ -240,6 +240,54 @@ async function expectNoGrowth(newStore: () => StartNodeOptions): Promise<void> {
   expect(large.ofPass - small.ofPass, 'the count notices a pass').toBeGreaterThan(2 * GROWTH_ROWS_MAX);
 }
 
+const ORDERS_MANY = 900;
+const MEASURED_ORDERS = 50;
+
+/** What a node reads for some orders of a customer, and for a search after each. */
+async function readForOrders(
+  { client }: TrackedShop,
+  read: RowsRead,
+  customerId: string,
+  earlierCount: number,
+) {
+  const orderOf = (at: number) => ({
+    type: 'order-placed',
+    data: { orderId: `${customerId}-${at}`, itemCount: 1, total: euros(1000) },
+    metadata: { paymentReference: `ch_${customerId}-${at}` },
+  });
+  await client.append(
+    customerId,
+    Array.from({ length: earlierCount }, (_, at) => orderOf(at)),
+  );
+  await first(client.find('order', `${customerId}-0`));
+  const before = { ...read };
+  for (let at = earlierCount; at < earlierCount + MEASURED_ORDERS; at++) {
+    await client.append(customerId, orderOf(at));
+    expect(await first(client.find('payment', `ch_${customerId}-${at}`))).toMatchObject({ customerId });
+  }
+  return { rows: read.got - before.got, bytes: read.gotBytes - before.gotBytes };
+}
+
+async function expectNoGrowthWithOrders(options: StartNodeOptions): Promise<void> {
+  const read = countRowsRead();
+  const shop = await startShop(options);
+  const ofNew = await readForOrders(shop, read, 'new', 1);
+  const ofOld = await readForOrders(shop, read, 'old', ORDERS_MANY);
+  expect(ofOld.rows - ofNew.rows).toBeLessThan(ORDERS_MANY / 4);
+  // One read of a list of the earlier keys for each order would be more than ten times this.
+  expect(ofOld.bytes - ofNew.bytes).toBeLessThan(ORDERS_MANY * MEASURED_ORDERS);
+}
+
+describe("an order reads no more for a customer's earlier orders", { timeout: 120_000 }, () => {
+  it('on the embedded engine', () => expectNoGrowthWithOrders({}));
+
+  it.runIf(hasTestDatabase())('on PostgreSQL', async () => {
+    const database = await testDatabase();
+    onTestFinished(() => database.stop());
+    await expectNoGrowthWithOrders({ postgres: database.url, postgresSchema: newSchemaName() });
+  });
+});
+
 describe('no call reads more rows in a larger store', { timeout: 300_000 }, () => {
   it('on the embedded engine', () => expectNoGrowth(() => ({})));
 

@@ -4,16 +4,19 @@ export interface RowsRead {
   /** Rows that were read by key, whether they exist or not. */
   got: number;
   scanned: number;
+  gotBytes: number;
 }
 
 /** Counts the rows that are read by all nodes that open from now on, on either engine. */
 export function countRowsRead(): RowsRead {
-  const read: RowsRead = { got: 0, scanned: 0 };
+  const read: RowsRead = { got: 0, scanned: 0, gotBytes: 0 };
   onNodeOpened(({ engine: { storage } }) => {
     const { getSync, scan } = storage;
     storage.getSync = (key) => {
       read.got++;
-      return getSync.call(storage, key);
+      const value = getSync.call(storage, key);
+      read.gotBytes += value?.length ?? 0;
+      return value;
     };
     storage.scan = (range, options) => {
       const opened = scan.call(storage, range, options);

@@ -89,6 +89,56 @@ function slowDown({ storage, cluster }: MemoryNode): void {
   });
 }
 
+it('a crash during the change to key rows ends with the keys of a fresh build, and no erased one', async () => {
+  const settings = { ...options.settings, tailBytesPerPartition: 4096 };
+  const cluster = await clusterAtPreviousLevel(PARTITIONS, { ...options, model: builtInModel, settings });
+  const { context, copiesOf } = await shopOf(cluster, 60);
+  const versions = builtInModel.indexes.filter(({ name }) => name === 'order');
+  expect(copiesOf(versions)).toEqual([9, 0]);
+  const crashed = cluster.leaderOf(0)!;
+  const { store, admin, ownCalls } = cluster.nodes.find((one) => one !== crashed)!.node;
+  const expected = new Map(Array.from({ length: 60 }, (_, at) => [`first-${at}`, `buyer-${at}`]));
+  const change = async (from: number) => {
+    for (let at = from; at < from + 15; at += 3) {
+      await store.remove({ customerId: `buyer-${at}` }, context());
+      const replacement = Buffer.from(`"redacted-${at}"`);
+      await store.redact(
+        {
+          customerId: `buyer-${at + 1}`,
+          aggregateType: 'customer',
+          revision: 1,
+          path: ['orderId'],
+          replacement,
+        },
+        context(),
+      );
+      await store.append(anAppend(`buyer-${at + 2}`, [anOrder(`later-${at}`)]), context());
+      for (const gone of [at, at + 1]) expected.delete(`first-${gone}`);
+      expected.set(`redacted-${at}`, `buyer-${at + 1}`).set(`later-${at}`, `buyer-${at + 2}`);
+    }
+    const request = { index: 'order', keys: {}, limit: 1000, pageToken: '', isDescending: false };
+    const { customers } = await ownCalls.findReachable(request, context());
+    expect(customers.map(({ key, customerId }) => [key, customerId])).toEqual([...expected].sort());
+  };
+
+  await change(0);
+  slowDown(crashed);
+  await admin.upgrade({ checkOnly: false }, context());
+  await cluster.until(() => copiesOf(versions)[1] === 9, 'the builds have begun');
+  await change(15);
+  expect(copiesOf(versions)).toEqual([9, 9]);
+  await cluster.crash(crashed);
+  await cluster.until(() => [0, 1, 2].every((one) => cluster.leaderOf(one)), 'the others lead');
+  await sleep(cluster.clock, 1000);
+  await change(30);
+  await cluster.restart(crashed);
+  await cluster.until(() => copiesOf(versions)[0] === 0, 'the old version is gone');
+  await cluster.until(() => cluster.leaderOf(0) === crashed, 'the restarted node leads again');
+  await cluster.settled();
+  await change(45);
+  await cluster.replicasAgree();
+});
+
 it('no search waits for the new versions, which then replace the old ones everywhere', async () => {
   const cluster = await clusterAtPreviousLevel(PARTITIONS, {
     ...options,
