@@ -204,7 +204,7 @@ function readStream(reader: Reader): StreamAppend {
   let revision = 0;
   let events: EntryEvent[] | undefined;
   let keys: readonly IndexKey[] | undefined;
-  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd);) {
     const field = reader.field();
     if (field === 1) aggregateType = reader.name();
     else if (field === 2) expectedKind = reader.int32();
@@ -218,7 +218,7 @@ function readStream(reader: Reader): StreamAppend {
 
 function readKeys(reader: Reader): readonly IndexKey[] {
   let keys: IndexKey[] | undefined;
-  for (const outerEnd = reader.enter(); reader.hasField(outerEnd); ) {
+  for (const outerEnd = reader.enter(); reader.hasField(outerEnd);) {
     if (reader.field() === 1) {
       const { checkpoint, key } = AppendCommand.Keys.Key.decode(reader, reader.uint32());
       keys = added(keys, { checkpoint, key });

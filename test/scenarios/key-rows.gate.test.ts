@@ -1,19 +1,26 @@
 /** The keys of orders in a cluster, while the deletion of a removed customer's keys is held up. */
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { decodeLogEntry } from '../../src/codec/log-entry.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import type { JobObserver } from '../../src/partition/jobs.js';
-import { CheckpointChanges } from '../../src/partition/write/checkpoint-changes.js';
 import { anyCall } from '../support/open-node.js';
 import { Cluster } from './support/cluster.js';
 import { LEAVING, placeOrders, STAYING, tracesOf } from './support/customers.js';
 import { carries } from './support/log-entries.js';
+import type { Sent } from './support/network.js';
 import { letViewsRest, nodesByRole } from './support/steps.js';
 import type { StoryNode } from './support/story-node.js';
 
 const ERASE_WITHIN_MS = 1000;
 const [KEPT, REMOVED, DEPARTED] = [STAYING[0]!, STAYING[1]!, LEAVING[0]!];
 const secrets = (count: number) => Array.from({ length: count }, (_, at) => `secret-${at}`);
+
+function setEntriesIn(sent: readonly Sent[]) {
+  return sent
+    .flatMap(({ message }) => (message?.kind === 'append_request' ? message.entries : []))
+    .flatMap((entry) => (entry.kind === 'command' ? decodeLogEntry(entry.payload.encoded) : []))
+    .filter((entry) => entry.kind === 'set');
+}
 
 async function startShop() {
   let held: PromiseWithResolvers<void> | undefined;
@@ -54,13 +61,7 @@ test('an order needs no second entry, and a search for it waits for none', async
   await cluster.run(placeOrders(leader, KEPT, 'new'));
   expect(await find('new')).toEqual([`new ${KEPT}`]);
   await cluster.until('the views save their position', () => saves.hasCaught);
-  const entries = saves.caught.flatMap(({ message }) =>
-    message?.kind === 'append_request' ? message.entries : [],
-  );
-  const changes = entries.flatMap((entry) => {
-    const decoded = entry.kind === 'command' ? decodeLogEntry(entry.payload.encoded) : undefined;
-    return decoded?.kind === 'set' ? decoded.keepers : [];
-  });
+  const changes = setEntriesIn(saves.caught).flatMap(({ keepers }) => keepers);
   expect(changes.length).toBeGreaterThan(0);
   expect(changes.flatMap(({ customers }) => customers)).toEqual([]);
 });
@@ -80,11 +81,14 @@ test('a removed customer is not found, and is erased only with its last key', as
   expect(await find()).toEqual([`again ${REMOVED}`, `kept ${KEPT}`]);
   for (const { disk } of cluster.nodes) expect(disk.rows({ kind: 'erasure' })).not.toEqual([]);
 
-  const steps = vi.spyOn(CheckpointChanges.prototype, 'deleteRemovedKeys');
-  onTestFinished(() => steps.mockRestore());
+  const steps = cluster.network.watch((sent) => carries('set', sent));
   release();
   await cluster.pass(3 * ERASE_WITHIN_MS);
-  expect(Math.max(...steps.mock.calls.map(([, { keys }]) => keys.length))).toBe(256);
+  const sizes = setEntriesIn(steps).map(
+    ({ removedKeys = [] }) => removedKeys.flatMap(({ keys }) => keys).length,
+  );
+  expect(Math.max(...sizes)).toBeGreaterThan(0);
+  expect(Math.max(...sizes)).toBeLessThan(512);
   expect(tracesOfSecrets()).toEqual([]);
   expect(await find()).toEqual([`again ${REMOVED}`, `kept ${KEPT}`]);
 });

@@ -251,7 +251,7 @@ export class Track {
     const { cursor } = this.feed;
     const needy = () => [...this.views.keys()].filter((view) => !this.#getsKeysFromEntries(view));
     const isFed = (views: readonly Derived[]) => views.every((view) => this.#fed.includes(view));
-    for (let views = needy(); ; ) {
+    for (let views = needy(); ;) {
       if (!isFed(views) || views.length < this.#fed.length) {
         this.#fed = views;
         this.restartAt(cursor);

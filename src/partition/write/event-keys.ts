@@ -4,7 +4,6 @@ import { encodeKey } from '../../core/model/ordered-key.js';
 import type { Index } from '../../core/model/view-types.js';
 import { type Checkpoints, hasKeyRows } from '../../core/stream/checkpoints.js';
 import type { AppendEntry, IndexKey, StreamAppend } from '../../core/stream/log-entry.js';
-import { groupBy } from '../../lib/collections/group-by.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { UnparsedEvent } from '../views/built-in-keys.js';
 import { idOf } from '../views/derive-step.js';
@@ -32,7 +31,7 @@ export class EventKeyWriter {
   constructor(model: Model, copy: PartitionCopy) {
     this.#model = model;
     this.#copy = copy;
-    this.#indexes = groupBy(model.indexes.filter(hasKeyRows), ({ aggregateType }) => aggregateType);
+    this.#indexes = Map.groupBy(model.indexes.filter(hasKeyRows), ({ aggregateType }) => aggregateType);
   }
 
   /** Call it last, because a key may depend on the entry's time. */

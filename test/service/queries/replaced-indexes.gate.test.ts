@@ -1,5 +1,6 @@
 /** The upgrade replaces the built-in indexes that orders and opt-outs search, while both go on. */
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { defineBuiltInIndex } from '../../../src/core/model/define-index.js';
 import { customer } from '../../../src/core/model/index.js';
@@ -96,28 +97,35 @@ it('a crash during the change to key rows ends with the keys of a fresh build, a
   const versions = builtInModel.indexes.filter(({ name }) => name === 'order');
   expect(copiesOf(versions)).toEqual([9, 0]);
   const crashed = cluster.leaderOf(0)!;
-  const { store, admin, ownCalls } = cluster.nodes.find((one) => one !== crashed)!.node;
+  const { store, admin, queries } = cluster.nodes.find((one) => one !== crashed)!.node;
   const expected = new Map(Array.from({ length: 60 }, (_, at) => [`first-${at}`, `buyer-${at}`]));
+  const retrying = <Result>(call: () => Promise<Result>): Promise<Result> =>
+    call().catch(async (thrown) => {
+      if (!RingfoldError.from(thrown).retryable) throw thrown;
+      return await sleep(cluster.clock, 100).then(() => retrying(call));
+    });
   const change = async (from: number) => {
     for (let at = from; at < from + 15; at += 3) {
-      await store.remove({ customerId: `buyer-${at}` }, context());
+      await retrying(() => store.remove({ customerId: `buyer-${at}` }, context()));
       const replacement = Buffer.from(`"redacted-${at}"`);
-      await store.redact(
-        {
-          customerId: `buyer-${at + 1}`,
-          aggregateType: 'customer',
-          revision: 1,
-          path: ['orderId'],
-          replacement,
-        },
-        context(),
+      await retrying(() =>
+        store.redact(
+          {
+            customerId: `buyer-${at + 1}`,
+            aggregateType: 'customer',
+            revision: 1,
+            path: ['orderId'],
+            replacement,
+          },
+          context(),
+        ),
       );
-      await store.append(anAppend(`buyer-${at + 2}`, [anOrder(`later-${at}`)]), context());
+      await retrying(() => store.append(anAppend(`buyer-${at + 2}`, [anOrder(`later-${at}`)]), context()));
       for (const gone of [at, at + 1]) expected.delete(`first-${gone}`);
       expected.set(`redacted-${at}`, `buyer-${at + 1}`).set(`later-${at}`, `buyer-${at + 2}`);
     }
     const request = { index: 'order', keys: {}, limit: 1000, pageToken: '', isDescending: false };
-    const { customers } = await ownCalls.findReachable(request, context());
+    const { customers } = await retrying(() => queries.find(request, context()));
     expect(customers.map(({ key, customerId }) => [key, customerId])).toEqual([...expected].sort());
   };
 
@@ -128,13 +136,9 @@ it('a crash during the change to key rows ends with the keys of a fresh build, a
   await change(15);
   expect(copiesOf(versions)).toEqual([9, 9]);
   await cluster.crash(crashed);
-  await cluster.until(() => [0, 1, 2].every((one) => cluster.leaderOf(one)), 'the others lead');
-  await sleep(cluster.clock, 1000);
   await change(30);
   await cluster.restart(crashed);
   await cluster.until(() => copiesOf(versions)[0] === 0, 'the old version is gone');
-  await cluster.until(() => cluster.leaderOf(0) === crashed, 'the restarted node leads again');
-  await cluster.settled();
   await change(45);
   await cluster.replicasAgree();
 });

@@ -1,12 +1,15 @@
 import { expect, it } from 'vitest';
+import { encodeEntryIndex } from '../../../../src/codec/derived-rows.js';
 import { createModel, customer, defineIndex, defineProjection } from '../../../../src/core/model/index.js';
+import { customerIndexes } from '../../../../src/core/shop/customer-indexes.js';
 import { utf8Text } from '../../../../src/lib/binary/bytes.js';
+import { addressOf, parseDerivedKey } from '../../../../src/partition/rows/keys.js';
 import { kindsWhere } from '../../../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../../../src/service/node.js';
 import { HurtStore, keysOf, verdictOf } from '../../../support/hurt-store.js';
 import { onceBuilt } from '../../../support/once-built.js';
 import { anyCall } from '../../../support/open-node.js';
-import { anAppend, anEvent } from '../../../support/store-requests.js';
+import { anAppend, anEvent, anOrder } from '../../../support/store-requests.js';
 
 const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
 const tagged = defineProjection({
@@ -18,26 +21,30 @@ const tagged = defineProjection({
   add: (total) => total + 1,
   merge: (a, b) => a + b,
 });
-const model = createModel([customer], [byTag, tagged]);
+const model = createModel(
+  [customer],
+  [byTag, tagged, ...customerIndexes.filter(({ name }) => name === 'order')],
+);
 const all = { keys: {}, limit: 100, pageToken: '', isDescending: false };
 const ada = keysOf('ada');
 
 const ask = async ({ queries }: RingfoldNode) => {
   const { customers } = await onceBuilt(() => queries.find({ ...all, index: 'by-tag' }, anyCall));
+  const buyers = await onceBuilt(() => queries.find({ ...all, index: 'order' }, anyCall));
   const { entries } = await onceBuilt(() =>
     queries.readProjection({ ...all, projection: 'tagged' }, anyCall),
   );
   return [
-    customers.map(({ customerId }) => customerId),
+    [...customers, ...buyers.customers].map(({ customerId }) => customerId),
     entries.map(({ key, value }) => [key, utf8Text(value)]),
   ];
 };
-const answer = [['ada'], [['vip', '1']]];
+const answer = [['ada', 'ada'], [['vip', '1']]];
 
 const begin = async () => {
   const hurt = new HurtStore(model);
   const asked = hurt.use(async (node) => {
-    await node.store.append(anAppend('ada', [anEvent('tagged', { tag: 'vip' })]), anyCall);
+    await node.store.append(anAppend('ada', [anEvent('tagged', { tag: 'vip' }), anOrder('1')]), anyCall);
     return await ask(node);
   });
   expect(await asked).toEqual(answer);
@@ -48,6 +55,10 @@ it.each(kindsWhere('owner', 'keeper'))(
   'a recovery counts indexes and projections again when one of their rows is damaged: %s',
   async (kind) => {
     const hurt = await begin();
+    if (kind === 'removedKeys') {
+      const { checkpoint } = parseDerivedKey((await hurt.rows(ada.slot.all('eventKey')))[0]!.key);
+      await hurt.put(ada.slot.removedKeys(checkpoint, addressOf('ada')), encodeEntryIndex(1));
+    }
     const [row] = await hurt.rows(ada.slot.all(kind));
     await hurt.damage(row!.key);
     const looked = await hurt.look();
