@@ -27,12 +27,13 @@ async function open(): Promise<void> {
 /** Returns `key customer` for each match. */
 async function find(index: string, equals?: string): Promise<string[]> {
   const found: string[] = [];
-  for (let pageToken: string | undefined = ''; pageToken !== undefined;) {
+  let pageToken = '';
+  do {
     const request = { index, keys: { equals }, limit: 500, pageToken, isDescending: false };
     const page = await onceBuilt(() => node.queries.find(request, anyCall));
     found.push(...page.customers.map(({ key, customerId }) => `${key} ${customerId}`));
-    pageToken = page.nextPageToken || undefined;
-  }
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '');
   return found.sort();
 }
 

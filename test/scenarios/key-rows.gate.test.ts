@@ -22,6 +22,8 @@ function setEntriesIn(sent: readonly Sent[]) {
     .filter((entry) => entry.kind === 'set');
 }
 
+const running = ({ nodes }: Cluster) => nodes.filter(({ isRunning }) => isRunning);
+
 async function startShop() {
   let held: PromiseWithResolvers<void> | undefined;
   const jobObserver: JobObserver = { observe: (job) => (job === 'removedKeys' ? held?.promise : undefined) };
@@ -51,7 +53,7 @@ async function startShop() {
       const { customers } = await cluster.run(node.queries.find(request, anyCall));
       return customers.map(({ key, customerId }) => `${key} ${customerId}`);
     },
-    tracesOfSecrets: () => cluster.running.flatMap((node) => tracesOf('secret', node)),
+    tracesOfSecrets: () => running(cluster).flatMap((node) => tracesOf('secret', node)),
   };
 }
 
@@ -100,7 +102,7 @@ test('the next leader hides and deletes the keys of a removal', async () => {
   await remove(REMOVED);
   leader.crash();
   await cluster.until('another node leads', () =>
-    cluster.running.some(({ node }) => node.engine.ownership.owns(0)),
+    running(cluster).some(({ node }) => node.engine.ownership.owns(0)),
   );
   await cluster.pass(ERASE_WITHIN_MS);
   expect(await find(undefined, follower)).toEqual([`kept ${KEPT}`]);

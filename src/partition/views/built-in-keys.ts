@@ -59,7 +59,7 @@ export class UnparsedEvent implements ProjectedEvent {
   #data: unknown;
 
   /** @param event in the newest version of its type */
-  constructor(event: RecordedEvent) {
+  constructor(event: Omit<RecordedEvent, 'appendId'>) {
     this.aggregateType = event.aggregateType;
     this.type = event.type;
     this.version = event.version;
