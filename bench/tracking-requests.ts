@@ -41,6 +41,7 @@ export function postWithDispatcher(dispatcher: Dispatcher): Post {
         { method: 'POST', path: PATH, body: json },
         {
           onRequestStart: () => undefined,
+          onResponseStart: () => undefined,
           onResponseData: (_, chunk) => void chunks.push(chunk),
           onResponseEnd: () => resolve(Buffer.concat(chunks).toString()),
           onResponseError: (_, error) => reject(error),
