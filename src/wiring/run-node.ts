@@ -125,12 +125,7 @@ interface ServeOptions extends BackendOptions {
 
 async function serve(options: ServeOptions, backend: Backend): Promise<RunningNode> {
   const { config, security, model, logger, readLog } = options;
-  let hasStopped: () => void = () => undefined;
-  let hasFailed: (error: RingfoldError) => void = () => undefined;
-  const stopped = new Promise<void>((resolve, reject) => {
-    hasStopped = resolve;
-    hasFailed = reject;
-  });
+  const { promise: stopped, resolve: hasStopped, reject: hasFailed } = Promise.withResolvers<void>();
   // The embedding program need not await `stopped`, and an unhandled rejection would end the process.
   stopped.catch(() => undefined);
   let servers: Servers | undefined;

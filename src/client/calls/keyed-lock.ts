@@ -63,9 +63,6 @@ export class KeyedLock {
 }
 
 function newWaiter(): Waiter {
-  let begin = () => {};
-  const granted = new Promise<void>((resolve) => {
-    begin = resolve;
-  });
+  const { promise: granted, resolve: begin } = Promise.withResolvers<void>();
   return { granted, begin, hasBegun: false, isGone: false };
 }

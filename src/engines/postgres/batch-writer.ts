@@ -158,10 +158,7 @@ export class BatchWriter implements BackgroundWrites {
   private async commit(touched: readonly Tenure[], sizeBytes: number): Promise<Map<Tenure, RingfoldError>> {
     const failures = new Map<Tenure, RingfoldError>();
     const batches = new Map<Tenure, PartitionBatch>();
-    let markSettled = () => {};
-    const settled = new Promise<void>((resolve) => {
-      markSettled = resolve;
-    });
+    const { promise: settled, resolve: markSettled } = Promise.withResolvers<void>();
     for (const tenure of touched) {
       if (tenure.stopped !== undefined) failures.set(tenure, tenure.readError);
       const batch = tenure.seal();

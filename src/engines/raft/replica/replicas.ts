@@ -390,10 +390,7 @@ export class Replicas {
 
   private async inTransitionOf(group: number, work: () => Promise<void>): Promise<void> {
     assert(!this.inTransition.has(group), 'a replica is made, switched or removed by one at a time');
-    let end = () => {};
-    const ended = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     this.inTransition.set(group, ended);
     try {
       await work();
