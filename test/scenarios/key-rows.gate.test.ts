@@ -1,4 +1,4 @@
-/** The keys of orders in a cluster, while the deletion of a removed customer's keys is held up. */
+/** The keys of orders in a cluster, while the job has read a removed customer's keys and cannot delete them. */
 import { expect, test } from 'vitest';
 import { decodeLogEntry } from '../../src/codec/log-entry.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
@@ -26,7 +26,10 @@ const running = ({ nodes }: Cluster) => nodes.filter(({ isRunning }) => isRunnin
 
 async function startShop() {
   let held: PromiseWithResolvers<void> | undefined;
-  const jobObserver: JobObserver = { observe: (job) => (job === 'removedKeys' ? held?.promise : undefined) };
+  const jobObserver: JobObserver = {
+    observe: (job, _, operation) =>
+      job === 'removedKeys' && operation === 'propose' ? held?.promise : undefined,
+  };
   const cluster = new Cluster({
     model: builtInModel,
     settings: { eraseWithinMs: ERASE_WITHIN_MS },
@@ -93,6 +96,22 @@ test('a removed customer is not found, and is erased only with its last key', as
   expect(Math.max(...sizes)).toBeLessThan(512);
   expect(tracesOfSecrets()).toEqual([]);
   expect(await find()).toEqual([`again ${REMOVED}`, `kept ${KEPT}`]);
+});
+
+test('a customer who returns and leaves while its keys are being deleted keeps only the right ones', async () => {
+  const { cluster, leader, hold, release, remove, find, tracesOfSecrets } = await startShop();
+  for (const id of [REMOVED, DEPARTED]) await cluster.run(placeOrders(leader, id, 'secret', 'again'));
+  for (const id of [REMOVED, DEPARTED]) {
+    hold();
+    await remove(id);
+    await cluster.pass(100);
+    await cluster.run(placeOrders(leader, id, id === REMOVED ? 'secret-late' : 'again'));
+    if (id === REMOVED) await remove(id);
+    release();
+    await cluster.pass(100);
+  }
+  expect(await find()).toEqual([`again ${DEPARTED}`, `kept ${KEPT}`]);
+  await cluster.eventually('the keys are erased', () => tracesOfSecrets().length === 0);
 });
 
 test('the next leader hides and deletes the keys of a removal', async () => {
