@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { Client, credentials } from '@grpc/grpc-js';
+import { Client, credentials, status } from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../../src/client/index.js';
 import { startRealNode } from '../../support/real-node.js';
@@ -16,9 +16,16 @@ it('a client may cancel any number of calls without being cut off by a server', 
   const server = createServer();
   const taken: ServerHttp2Stream[] = [];
   server.on('stream', (stream: ServerHttp2Stream, headers) => {
-    if (!headers[':path']!.endsWith('/WatchRoutes')) taken.push(stream);
+    const path = headers[':path']!;
+    const head = { ':status': 200, 'content-type': 'application/grpc+proto' };
     stream.on('error', () => undefined);
-    stream.respond({ ':status': 200, 'content-type': 'application/grpc+proto' });
+    // The client gives up a server that leaves its probe unanswered for 5 seconds, and this test may take longer.
+    if (path.endsWith('.Health/Check')) {
+      stream.respond({ ...head, 'grpc-status': String(status.UNIMPLEMENTED) }, { endStream: true });
+      return;
+    }
+    if (!path.endsWith('/WatchRoutes')) taken.push(stream);
+    stream.respond(head);
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
