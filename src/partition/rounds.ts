@@ -35,17 +35,16 @@ export class Rounds {
   /** Resolves at the partition's next turn, which comes within `intervalMs`. */
   next(intervalMs: number, partition: number): Promise<void> {
     const leadMs = leadMsOf(intervalMs, partition);
-    const key = `${intervalMs} ${leadMs}`;
-    const turn = this.#turns.get(key) ?? { dueAtMs: this.#beganAtMs - leadMs, waiting: undefined };
+    const turn = this.#turns.getOrInsertComputed(`${intervalMs} ${leadMs}`, () => ({
+      dueAtMs: this.#beganAtMs - leadMs,
+      waiting: undefined,
+    }));
     if (turn.waiting !== undefined) return turn.waiting.begun;
-    this.#turns.set(key, turn);
     const delayMs = intervalMs < DIVIDED_ROUND_MS_MIN ? intervalMs : this.#advance(turn, intervalMs);
-    let cancel: Cancel = () => undefined;
-    const begun = new Promise<void>((resolve) => {
-      cancel = this.#clock.schedule(delayMs, () => {
-        turn.waiting = undefined;
-        resolve();
-      });
+    const { promise: begun, resolve } = Promise.withResolvers<void>();
+    const cancel = this.#clock.schedule(delayMs, () => {
+      turn.waiting = undefined;
+      resolve();
     });
     turn.waiting = { begun, cancel };
     return begun;
