@@ -1,6 +1,8 @@
 /** The keys that are stored with their events are those that a fresh build gives. */
 import { afterEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
+import type { Model } from '../../src/core/model/model.js';
+import type { Index } from '../../src/core/model/view-types.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
@@ -19,8 +21,8 @@ afterEach(async () => {
   database = newDatabase();
 });
 
-async function open(): Promise<void> {
-  node = await openNode({ database, model: builtInModel });
+async function open(model: Model = builtInModel): Promise<void> {
+  node = await openNode({ database, model });
   await node.start({ client: '127.0.0.1:1', control: '127.0.0.1:2' });
 }
 
@@ -102,7 +104,7 @@ describe('the index of orders', () => {
     await open();
     for (let step = 1; step <= 120; step++) {
       await random.pick(steps)(random.pick(CUSTOMERS));
-      if (step % 50 === 0) await node.close().then(open);
+      if (step % 50 === 0) await node.close().then(() => open());
       const id = random.pick(IDS);
       const [all, one] = await Promise.all([find('order'), find('order', id)]);
       const expected = new Set<string>();
@@ -127,6 +129,31 @@ describe('the index of orders', () => {
     expect(await Promise.all([find('order', 'o999'), find('order')])).toEqual([[], ['o0 bob']]);
     await erased('ada');
     expect(await find('order')).toEqual(['o0 bob']);
+  });
+
+  it('asks only the redacted event for its keys, if the redaction leaves them as they are', async () => {
+    const asked = new Set<number>();
+    const watched = (index: Index): Index => ({
+      ...index,
+      keysOfEvent(event) {
+        asked.add(event.revision);
+        return index.keysOfEvent!(event);
+      },
+    });
+    const indexes = builtInModel.indexes.map((index) => (index.keysOfEvent ? watched(index) : index));
+    await open({ ...builtInModel, indexes });
+    await find('order');
+    await order('ada', 'o0', 'o1', 'o2');
+    const keys = await find('order');
+
+    asked.clear();
+    const stream = { customerId: 'ada', aggregateType: 'customer' };
+    await node.store.redact(
+      { ...stream, revision: 1, path: ['itemCount'], replacement: utf8Bytes('7') },
+      anyCall,
+    );
+    expect([...asked]).toEqual([1]);
+    expect(await find('order')).toEqual(keys);
   });
 
   it('takes the keys of an append that has too many for its entry', async () => {

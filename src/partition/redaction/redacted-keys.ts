@@ -2,12 +2,13 @@ import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import type { ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Aggregate } from '../../core/model/aggregate.js';
+import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
+import { parsedEvent } from '../../core/model/folded-event.js';
+import { isSameJson } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
 import { isOutgoing } from '../../core/model/rollout.js';
-import { metadataOf } from '../../core/model/stored-json.js';
 import type { Index, Key } from '../../core/model/view-types.js';
 import { type Redaction, redactedEvent } from '../../core/redaction.js';
 import { type CheckpointRecord, hasKeyRows } from '../../core/stream/checkpoints.js';
@@ -29,8 +30,8 @@ interface RedactedStream {
 
 /**
  * Returns the keys that a customer has after a redaction, in each of these indexes that the model can compute. Keys from
- * events may depend on the state after each event, so the stream is folded twice: as it is, and as it will be. Keys from
- * truncated events stay.
+ * events may depend on the state after each event, so for them the stream is folded twice: as it is, and as it will be.
+ * Keys from truncated events stay.
  */
 export async function redactedKeys(
   scope: PartitionScope,
@@ -71,10 +72,6 @@ async function keysUnder(
   const aggregate = model.aggregate(aggregateType);
   const cut = await withRows(scope, () => stateBefore(scope, address, head));
   const start = () => (cut ? parseJsonBytes(inNewestVersion(cut, aggregate).state) : aggregate.initial);
-  const before = new KeyFold(aggregate, indexes, start, leftOutKeys);
-  const after = new KeyFold(aggregate, indexes, start, leftOutKeys);
-  const builtInPart = aggregate.hooks?.builtInPart;
-  const builtIn = builtInPart && new KeyFold(builtInPart, [], start, leftOutKeys);
   const request: ReadRequest = {
     customerId,
     aggregateType,
@@ -83,7 +80,20 @@ async function keysUnder(
     consistency: 'linearizable',
     sessionToken: '',
   };
-  for await (const { events } of scope.iterate(readStream(scope, address, head, request))) {
+  const read = (range?: Partial<ReadRequest>) =>
+    scope.iterate(readStream(scope, address, head, { ...request, ...range }));
+  let unchanged: readonly Index[] = [];
+  for await (const { events } of read({ fromRevision: redaction.revision, toRevision: redaction.revision }))
+    for (const event of events)
+      unchanged = indexes.filter((index) =>
+        keepsKeyRows({ aggregate, leftOutKeys }, index, event, redaction),
+      );
+  const changing = indexes.filter((index) => !unchanged.includes(index));
+  const before = new KeyFold(aggregate, changing, start, leftOutKeys);
+  const after = new KeyFold(aggregate, changing, start, leftOutKeys);
+  const builtInPart = aggregate.hooks?.builtInPart;
+  const builtIn = builtInPart && new KeyFold(builtInPart, [], start, leftOutKeys);
+  for await (const { events } of read()) {
     for (const event of events) {
       if (scope.slice.isOver) await scope.nextSlice();
       if (before.eventKeys.size > 0) before.add(event);
@@ -106,11 +116,36 @@ async function keysUnder(
   return await withRows(scope, () =>
     indexes.map((index) => {
       const checkpoint = checkpoints.get(idOf(index))!;
+      if (unchanged.includes(index)) return { checkpoint, keys: [], deletedKeys: [] };
       if (!hasKeyRows(index)) return { checkpoint, keys: keysIn(checkpoint, index) };
       const [old, next] = [before.eventKeys.get(index)!, after.eventKeys.get(index)!];
       return { checkpoint, keys: keysOnlyIn(next, old), deletedKeys: keysOnlyIn(old, next) };
     }),
   );
+}
+
+/** Key rows depend on their own event alone, so they stay if the redacted event gives the same keys as before. */
+function keepsKeyRows(
+  { aggregate, leftOutKeys }: { aggregate: Aggregate; leftOutKeys: Uint8Array[] },
+  index: Index,
+  event: RecordedEvent,
+  redaction: Redaction,
+): boolean {
+  if (!hasKeyRows(index)) return false;
+  const textsOf = (stored: RecordedEvent) =>
+    eventKeysOf(aggregate, index, parsedEvent(stored), () => aggregate.initial, leftOutKeys).map(latin1Text);
+  return isSameJson(textsOf(event), textsOf(redactedEvent(event, event, [redaction])));
+}
+
+function eventKeysOf(
+  aggregate: Aggregate,
+  { eventTypes, keysOfEvent }: Index,
+  event: FoldedEvent,
+  state: () => unknown,
+  leftOutKeys: Uint8Array[],
+): Uint8Array[] {
+  if (eventTypes.size > 0 && !eventTypes.has(event.type)) return [];
+  return keysOr(leftOutKeys, () => keysOfEvent!(projectedEvent(aggregate, event, state)));
 }
 
 function keysOnlyIn(
@@ -152,16 +187,11 @@ class KeyFold {
   };
 
   add(stored: RecordedEvent): void {
-    const metadata = metadataOf(stored);
-    const event = { ...stored, data: parseJsonBytes(stored.data), metadata };
+    const event = parsedEvent(stored);
     this.advance(() => this.aggregate.fold(this.state(), event));
-    for (const [{ eventTypes, keysOfEvent }, keys] of this.eventKeys) {
-      if (eventTypes.size > 0 && !eventTypes.has(event.type)) continue;
-      for (const key of keysOr(this.#leftOutKeys, () =>
-        keysOfEvent!(projectedEvent(this.aggregate, event, this.state)),
-      ))
+    for (const [index, keys] of this.eventKeys)
+      for (const key of eventKeysOf(this.aggregate, index, event, this.state, this.#leftOutKeys))
         keys.set(latin1Text(key), key);
-    }
   }
 
   private advance(next: () => unknown): void {
