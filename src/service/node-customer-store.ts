@@ -50,6 +50,7 @@ import { IncomingWrite, meetsStages } from '../partition/write/write-for-stages.
 import { checkStillWanted } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
+import { CallEnd } from './call-end.js';
 import { Intake, type IntakeNumbers } from './intake/intake.js';
 import type { PartitionDirectory } from './partition-directory.js';
 import { APPEND, CustomerPartitions, REMOVE, WRITE } from './routing/customer-partitions.js';
@@ -195,8 +196,15 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
   async *subscribe(request: SubscribeRequest, context: CallContext): AsyncIterable<SubscriptionStep> {
     this.partitions.checkOpen();
     const { directory, clock, scans } = this.options;
-    const signal = AbortSignal.any([this.closing.signal, context.signal].filter((one) => one !== undefined));
-    yield* subscribe({ directory, clock, scans, request, context: { ...context, signal } });
+    // `AbortSignal.any` would leave a reference in `closing` for each subscription, which outlives it.
+    const ended = new AbortController();
+    const untimed = { ...context, deadlineMs: Number.POSITIVE_INFINITY };
+    const end = new CallEnd(untimed, clock, () => ended.abort(), this.closing.signal);
+    try {
+      yield* subscribe({ directory, clock, scans, request, context: { ...context, signal: ended.signal } });
+    } finally {
+      end.close();
+    }
     this.partitions.checkOpen();
   }
 
