@@ -16,7 +16,6 @@ const VARINT_BYTES_MAX = 10;
 const WIRE_VARINT = 0;
 const WIRE_LENGTH = 2;
 const RECENT_NAMES_MAX = 512;
-const recentNames = new Map<string, Uint8Array>();
 
 /**
  * Writes protobuf messages front to back into one reused buffer. protobufjs allocates an object for every field, which
@@ -26,6 +25,7 @@ const recentNames = new Map<string, Uint8Array>();
 export class MessageWriter {
   /** The writer that is free for reuse. One is enough, because only an error can interrupt writing. */
   private static idle: MessageWriter | undefined;
+  static readonly #recentNames = new Map<string, Uint8Array>();
   private buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
   private at = 0;
   /** The positions of the length prefixes of open nested messages. */
@@ -114,12 +114,12 @@ export class MessageWriter {
 
   /** Writes a short string that keeps recurring. It usually copies the bytes of an earlier call. */
   name(value: string): this {
-    let encoded = recentNames.get(value);
+    let encoded = MessageWriter.#recentNames.get(value);
     if (encoded === undefined) {
-      if (recentNames.size === RECENT_NAMES_MAX) recentNames.clear();
+      if (MessageWriter.#recentNames.size === RECENT_NAMES_MAX) MessageWriter.#recentNames.clear();
       // A Buffer would keep the rest of Node's pool alive.
       encoded = new Uint8Array(utf8Bytes(value));
-      recentNames.set(value, encoded);
+      MessageWriter.#recentNames.set(value, encoded);
     }
     return this.bytes(encoded);
   }

@@ -23,6 +23,7 @@ import { UNLOCKED_GATE } from '../core/access/authentication-gate.js';
 import type { CustomerStore } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Model } from '../core/model/index.js';
+import { shrinkBufferPool } from '../lib/binary/buffer-pool.js';
 import {
   advertisableHost,
   formatHostPort,
@@ -79,6 +80,7 @@ export async function runNode(
   logger: Logger,
   openMemory = openMemoryStorage,
 ): Promise<RunningNode> {
+  shrinkBufferPool();
   const addresses = addressesOf(config);
   // These checks come before anything is written, so that a refused start leaves nothing behind.
   const isOnPostgres = config.postgres !== '';

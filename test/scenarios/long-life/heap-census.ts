@@ -17,7 +17,7 @@ interface Snapshot {
 const SKIPPED_TYPES = new Set(['code', 'object shape']);
 /** These lead to the test runner. */
 const SKIPPED_NAMES =
-  /^system \/ (NativeContext|Map|FeedbackCell|JSProxy|CallSiteInfo)|^(Module|BuiltinModule|ModuleWrap|Timeout|process|HeapCensus)$/;
+  /^system \/ (NativeContext|Map|FeedbackCell|JSProxy|CallSiteInfo)|^(Module|BuiltinModule|ModuleWrap|Timeout|process|HeapCensus|Vitest\w+)$/;
 /** Vitest gives each module of the tests variables that lead to the test runner. */
 const SKIPPED_FIELDS = /^__(proto__|vi)/;
 /** Their memory counts for the field that holds them. Minified libraries have names of one or two letters. */
@@ -36,7 +36,7 @@ class HeapCensus extends Map<string, HeapShare> {}
 /**
  * Measures all that the instances of the `roots` classes keep alive, also through private fields, closures, listeners
  * and pending promises. Each object counts for the nearest field of a class, such as `Consumers.groups`.
- * @param ignored classes and variables that the search does not enter
+ * @param ignored classes and fields that the search does not enter
  */
 export function heapByField(roots: readonly string[], ignored: readonly string[]): Map<string, HeapShare> {
   const { snapshot, nodes, edges, strings } = takeSnapshot();
@@ -57,6 +57,12 @@ export function heapByField(roots: readonly string[], ignored: readonly string[]
     if (roots.includes(classOf(node))) reached.set(node, classOf(node));
   }
 
+  // V8's own structures also lead to the value of a field, without its name.
+  const ignoredValues = new Set<number>();
+  for (let edge = 0; edge < edges.length; edge += edgeFields.length)
+    if (edge_types[0][edges[edge]!] === 'property' && ignored.includes(strings[edges[edge + 1]!]!))
+      ignoredValues.add(edges[edge + 2]!);
+
   const shares = new HeapCensus();
   for (const [node, field] of reached) {
     const { objects = 0, bytes = 0 } = shares.get(field) ?? {};
@@ -70,7 +76,7 @@ export function heapByField(roots: readonly string[], ignored: readonly string[]
       if (kind === 'weak' || reached.has(target) || SKIPPED_TYPES.has(typeOf(target))) continue;
       if (SKIPPED_NAMES.test(strings[name(target)]!) || ignored.includes(classOf(target))) continue;
       const label = kind === 'element' || kind === 'hidden' ? 'items' : strings[edges[edge + 1]!]!;
-      if (SKIPPED_FIELDS.test(label) || ignored.includes(label)) continue;
+      if (SKIPPED_FIELDS.test(label) || ignoredValues.has(target)) continue;
       reached.set(target, owner === undefined ? field : `${owner}.${label}`);
     }
   }

@@ -4,12 +4,14 @@
  *
  * The file has a process of its own, because a snapshot of the heap takes longer after other tests.
  */
+
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { connect } from '../../../src/client/index.js';
 import { PAGE_INDEXES } from '../../../src/codec/journal-page.js';
 import { CACHED_MS_MAX } from '../../../src/features/base/reading/result-cache.js';
+import { shrinkBufferPool } from '../../../src/lib/binary/buffer-pool.js';
 import { JOURNAL_ENTRIES_MAX } from '../../../src/partition/feed/change-journal.js';
 import { parseCustomerKey, parseStreamKey } from '../../../src/partition/rows/keys.js';
 import { ROW_KINDS } from '../../../src/partition/rows/row-kinds.js';
@@ -54,7 +56,7 @@ const NOT_MEASURED = [
   'EventQueue',
   'WeakMap',
   // A small cache of the codecs, which is emptied whenever it is full.
-  'recentNames',
+  '#recentNames',
 ];
 /** The classes of caches and buffers that have a bound of their own. They fill slowly, or their content varies. */
 const BOUNDED = [
@@ -129,6 +131,7 @@ describe('a cluster that has aged', () => {
   let old: typeof young;
 
   beforeAll(async () => {
+    shrinkBufferPool();
     await using life = await Life.begin();
     await life.liveUntil(YOUNG_ROUNDS);
     young = await measure(life);
