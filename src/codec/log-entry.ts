@@ -155,7 +155,9 @@ function contentSizeBytes(entry: LogEntry): number {
     case 'restoration':
       return restorationSizeBytes(entry);
     case 'redact': {
-      const keysBytes = entry.indexes.flatMap(({ keys }) => keys).reduce((sum, key) => sum + key.length, 0);
+      const keysBytes = entry.indexes
+        .flatMap(({ keys, deletedKeys = [] }) => [...keys, ...deletedKeys])
+        .reduce((sum, key) => sum + key.length, 0);
       return entry.row.length + JSON.stringify(entry.redaction).length + keysBytes;
     }
     case 'cut':

@@ -104,7 +104,8 @@ export function addingKeys(
     let isKeyless = stream.keys === undefined;
     for (const { checkpoint, key } of stream.keys ?? NO_KEYS) {
       // The index may have been dropped and begun again since the entry was made.
-      if (!checkpoints.latest().keepers.some(({ number }) => number === checkpoint)) isKeyless = true;
+      if (!checkpoints.latest().keepers.some((one) => one.number === checkpoint && hasKeyRows(one)))
+        isKeyless = true;
       else {
         changes ??= new CheckpointChanges(checkpoints, keys);
         changes.addKey(checkpoint, address, key, index);

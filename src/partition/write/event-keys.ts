@@ -24,9 +24,8 @@ export class EventKeyWriter {
   readonly #model: Model;
   readonly #copy: PartitionCopy;
   readonly #indexes: ReadonlyMap<string, readonly Index[]>;
-  #checkpoints: Checkpoints | undefined;
-  /** By aggregate, if `#checkpoints` has all its indexes with key rows. */
-  readonly #stored = new Map<string, readonly StoredIndex[]>();
+  /** Has an aggregate only if the checkpoints have all its indexes with key rows. */
+  readonly #stored = new WeakMap<Checkpoints, ReadonlyMap<string, readonly StoredIndex[]>>();
 
   constructor(model: Model, copy: PartitionCopy) {
     this.#model = model;
@@ -85,15 +84,16 @@ export class EventKeyWriter {
   /** An index has no checkpoint below its feature level, so an older node never gets an entry with keys. */
   #storedIndexesOf(aggregateType: string): readonly StoredIndex[] | undefined {
     const checkpoints = this.#copy.checkpoints.latest();
-    if (checkpoints !== this.#checkpoints) {
-      this.#checkpoints = checkpoints;
-      this.#stored.clear();
-      const numbers = new Map(checkpoints.keepers.map(({ id, number }) => [id, number]));
-      for (const [type, indexes] of this.#indexes) {
-        const stored = indexes.map((index) => ({ index, checkpoint: numbers.get(idOf(index)) ?? 0 }));
-        if (stored.every(({ checkpoint }) => checkpoint > 0)) this.#stored.set(type, stored);
-      }
-    }
-    return this.#stored.get(aggregateType);
+    return this.#stored.getOrInsertComputed(checkpoints, this.#storedIn).get(aggregateType);
   }
+
+  readonly #storedIn = ({ keepers }: Checkpoints): ReadonlyMap<string, readonly StoredIndex[]> => {
+    const numbers = new Map(keepers.map(({ id, number }) => [id, number]));
+    const byType = new Map<string, readonly StoredIndex[]>();
+    for (const [type, indexes] of this.#indexes) {
+      const stored = indexes.map((index) => ({ index, checkpoint: numbers.get(idOf(index)) ?? 0 }));
+      if (stored.every(({ checkpoint }) => checkpoint > 0)) byType.set(type, stored);
+    }
+    return byType;
+  };
 }
