@@ -22,9 +22,11 @@ const release = await Release.build();
 /** Returns a project that has this version installed, and the packages that the manual's programs import. */
 async function newProject(): Promise<string> {
   const directory = await temporaryDirectory();
-  symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'));
-  const project = join(directory, 'project');
+  const project = join(directory, 'upgraded', 'project');
   mkdirSync(join(project, 'node_modules'), { recursive: true });
+  // A program keeps the packages that it had, also those that this version no longer uses.
+  symlinkSync(join(release!.root, 'node_modules'), join(directory, 'node_modules'));
+  symlinkSync(join(ROOT, 'node_modules'), join(directory, 'upgraded', 'node_modules'));
   symlinkSync(ROOT, join(project, 'node_modules/ringfold'));
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
   return project;

@@ -25,7 +25,10 @@ it('each test file has one of the known endings', () => {
 
 it('the parts of .ci/run have every project', () => {
   const script = readFileSync('.ci/run', 'utf8');
-  const parts = script.slice(script.indexOf('part_gate() {'), script.indexOf('run_part() {'));
+  const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const parts = script
+    .slice(script.indexOf('follow_readme() {'), script.indexOf('run_part() {'))
+    .replace('npm test --', scripts.test);
   expect(new Set(projectsIn(parts))).toEqual(new Set(listed.map(({ projectName }) => projectName)));
 });
 

@@ -26,13 +26,15 @@ it('remove --person --receipt leaves nothing in any file, and a restore brings n
   // The marker is in ids, identifiers, evidence, refusals, events, values and index keys.
   const [account, shopId] = [`account-${MARKER}`, `shop.${email}`];
   const guest = (await client.identify({ email, anonymous: `phone-${MARKER}` })).customerId;
-  const [device] = (
-    await client.identify({ customerId: account, anonymous: `laptop-${MARKER}`, phone: MARKER })
-  ).linked;
+  await client.identify({ customerId: account, anonymous: `laptop-${MARKER}`, phone: MARKER });
+  // `linked` would be empty if the client had to repeat the call.
+  const device = (await client.person(account))!.customers
+    .map(({ customerId }) => customerId)
+    .find((id) => id !== account)!;
   await client.identify({ customerId: account, email });
   await client.append(guest, { type: 'registered', data: { name: MARKER, email } });
   await client.append(shopId, { type: 'note-added', data: { text: MARKER } });
-  await client.append(device!, { type: 'page-viewed', data: { path: MARKER } }, { aggregate: 'activity' });
+  await client.append(device, { type: 'page-viewed', data: { path: MARKER } }, { aggregate: 'activity' });
   await client.values.put(account, 'cart', MARKER);
   await client.link(account, shopId, { evidence: MARKER });
   await client.identify({ customerId: 'bob', email: 'bob@example.com', anonymous: 'tablet' });
