@@ -108,6 +108,7 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
       prepare: async (trial) => {
         const { queries, store } = trial.node.node;
         const ids = Array.from({ length: 300 }, (_, at) => `erased-${at}`);
+        await forEach(trial, (id) => placeOrders(trial.node, id, 'order'));
         await placeOrders(trial.node, ERASED, ...ids);
         await queries.find(
           { index: 'order', keys: {}, limit: 1, pageToken: '', isDescending: false },
