@@ -37,16 +37,15 @@ export async function* readStream(
   let next = firstRevision(request, head);
   let left = Math.min(request.limit, countUpTo(request, next));
   if (left <= 0 || next < head.firstRevision || next > lastRevision) yield { events: [], lastRevision };
+  let rowsMax = ROWS_PER_BATCH;
   while (left > 0 && next >= head.firstRevision && next <= head.lastRevision) {
     const [low, high] = revisionsFrom(next, left, reverse, head);
     let events = keyedEvents(source, address, head, low, high);
     if (events === undefined) {
       const range = await rangeFrom(source, address, head, next, reverse);
-      events = eventsOf(
-        await readRows(source, range, reverse, Math.min(left, ROWS_PER_BATCH)),
-        next,
-        reverse,
-      );
+      const rows = await readRows(source, range, reverse, Math.min(left, rowsMax));
+      events = eventsOf(rows, next, reverse);
+      rowsMax = rowsPerBatchLike(rows);
     } else if (reverse) events.reverse();
     const batch = firstOf(events.slice(0, left));
     await withRows(source, () => checkNoGap(batch, next, source, address, head, reverse));
@@ -208,7 +207,8 @@ async function readRows(
   reverse: boolean,
   rowsMax: number,
 ): Promise<Row[]> {
-  const scan = source.scan(range, { reverse });
+  // Without a limit, a scan on PostgreSQL reads ahead.
+  const scan = source.scan(range, rowsMax < ROWS_PER_READ ? { reverse, limit: rowsMax } : { reverse });
   try {
     const rows: Row[] = [];
     let sizeBytes = 0;
@@ -216,12 +216,21 @@ async function readRows(
       const some = await scan.next(Math.min(ROWS_PER_READ, rowsMax - rows.length));
       if (some.length === 0) break;
       rows.push(...some);
-      sizeBytes += some.reduce((sum, row) => sum + row.value.length, 0);
+      sizeBytes += sizeBytesOf(some);
     }
     return rows;
   } finally {
     await scan.close();
   }
+}
+
+function sizeBytesOf(rows: readonly Row[]): number {
+  return rows.reduce((sum, row) => sum + row.value.length, 0);
+}
+
+/** Returns how many commits of this size fill a batch. Further ones would be dropped, and read again for the next. */
+function rowsPerBatchLike(rows: readonly Row[]): number {
+  return Math.min(ROWS_PER_BATCH, Math.ceil((BATCH_BYTES_MAX * rows.length) / (sizeBytesOf(rows) || 1)));
 }
 
 function eventsOf(rows: readonly Row[], next: number, reverse: boolean): RecordedEvent[] {
