@@ -16,6 +16,8 @@ export interface TrackedMessage {
   readonly userId: string | undefined;
   readonly deviceId: string | undefined;
   readonly email: string | undefined;
+  /** An identify whose trait `createdAt` is its time. */
+  readonly isSignUp: boolean;
   /** Only an alias has it. */
   readonly previousId: string | undefined;
   /** A value that clients redact. An alias has none. */

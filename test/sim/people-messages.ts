@@ -52,6 +52,7 @@ export class Family {
       userId: hasUser ? this.#userId(user) : undefined,
       deviceId: hasDevice ? this.#deviceId(owner()) : undefined,
       email: hasEmail ? `${this.#name}-user${owner()}@example.com` : undefined,
+      isSignUp: kind === 'identify' && this.messages.length % 2 === 0,
       previousId: kind === 'alias' ? random.pick(previousIds) : undefined,
       secret: kind === 'alias' ? undefined : SECRET_PREFIX + id,
       // No clock is wrong by a day, so an old message is older than every removal for every node.
@@ -83,12 +84,15 @@ export function batchOf(messages: readonly TrackedMessage[], nowMs: number): Rec
   return { batch, sentAt: new Date(nowMs).toISOString() };
 }
 
-function fieldsOf({ id, kind, secret, email, previousId }: TrackedMessage): object {
+function fieldsOf({ id, kind, secret, email, previousId, isSignUp, statedAtMs }: TrackedMessage): object {
   switch (kind) {
     case 'page view':
       return { type: 'page', properties: { secret } };
     case 'identify':
-      return { type: 'identify', traits: { email, secret } };
+      return {
+        type: 'identify',
+        traits: { email, secret, createdAt: isSignUp ? new Date(statedAtMs).toISOString() : undefined },
+      };
     case 'order': {
       const properties = { order_id: `order-${id}`, total: 10, currency: 'EUR', secret };
       return { type: 'track', event: 'Order Completed', properties };

@@ -19,6 +19,7 @@ class Story {
     const message: TrackedMessage = {
       id: `message${this.#history.messages.size}`,
       kind: 'identify',
+      isSignUp: true,
       isFromBrowser: false,
       userId,
       deviceId: undefined,

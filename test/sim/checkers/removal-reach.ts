@@ -95,8 +95,8 @@ export class RemovalReach {
   }
 }
 
-function beginsAnew({ kind, isFromBrowser }: TrackedMessage): boolean {
-  return !isFromBrowser && (kind === 'order' || kind === 'identify');
+function beginsAnew({ kind, isFromBrowser, isSignUp }: TrackedMessage): boolean {
+  return !isFromBrowser && (kind === 'order' || isSignUp);
 }
 
 function isOfFamily(name: string): (other: string) => boolean {
