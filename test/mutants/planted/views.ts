@@ -63,8 +63,8 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/write/apply-checkpoint-changes.ts',
-        'const { keepers } = rows.checkpoints.latest();',
-        'const keepers = [];',
+        'const forget = keepers.map(',
+        'const forget = [].map(',
       ),
     ],
     caughtBy: ['questions', 'kept-rows', 'removed-stays-removed'],
