@@ -69,6 +69,8 @@ export class Deriver implements EagerViews {
   private readonly queried = new Set<Derived>();
   /** Scans take turns with the sweep of moved customers, so that a receipt does not wait for a build. */
   #isSweepNext = false;
+  /** See `Track`. It outlasts the tracks, so that loading them again makes no search wait for stored keys. */
+  readonly #knownSince = new Map<number, number>();
   private isSettling = false;
   private isClosed = false;
 
@@ -418,7 +420,7 @@ export class Deriver implements EagerViews {
     }
     this.hasBegun ||= places.size > 0;
     const tracks = [...places.values()].map(
-      ({ context, cursor, views }) => new Track(context, views, cursor),
+      ({ context, cursor, views }) => new Track(context, views, cursor, this.#knownSince),
     );
     this.#hasRetiredRows = tracks.some((track) => track.replacedVersions().length > 0);
     return tracks;

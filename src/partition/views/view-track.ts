@@ -58,17 +58,26 @@ export class Track {
   private changedAtMs: number;
   readonly #lock = new Semaphore(1);
   #isClosed = false;
-  /** Earlier entries may come from a leader with other indexes, so the keys in them prove nothing. */
-  #loadedAtIndex: number;
+  readonly #knownSince: Map<number, number>;
   /** The views whose events the feed reads. */
   #fed: Derived[];
   /** The index that was applied when the track last began to work through a backlog, and the time of that. */
   #backlog: { readonly toIndex: number; readonly sinceMs: number } | undefined;
 
-  constructor(context: DeriveContext, views: Map<Derived, CheckpointRecord | undefined>, cursor: Cursor) {
+  /**
+   * @param knownSince by its number, the index at which this leader has first seen a checkpoint. The keys in earlier
+   * entries may be those of other indexes.
+   */
+  constructor(
+    context: DeriveContext,
+    views: Map<Derived, CheckpointRecord | undefined>,
+    cursor: Cursor,
+    knownSince: Map<number, number>,
+  ) {
     this.context = context;
     this.views = views;
-    this.#loadedAtIndex = context.scope.appliedIndex;
+    this.#knownSince = knownSince;
+    for (const record of views.values()) if (record) this.#recordKnown(record);
     this.#fed = [...views.keys()];
     this.feed = this.openFeed(cursor);
     this.countedIndex = cursor.fromIndex;
@@ -138,8 +147,8 @@ export class Track {
   }
 
   /** Whether a view has counted all events up to `index`, which must be applied. */
-  hasCounted(view: Derived | CheckpointRecord, index: number): boolean {
-    return this.countedIndex >= index || this.#getsKeysFromEntries(view);
+  hasCounted(record: CheckpointRecord, index: number): boolean {
+    return this.countedIndex >= index || this.#getsKeysFromEntries(record);
   }
 
   /** Counts the next events. If there are none, saves the checkpoint. */
@@ -212,7 +221,6 @@ export class Track {
   absorb(other: Track): void {
     for (const [view, record] of other.views) this.views.set(view, record);
     this.savedIndex = Math.min(this.savedIndex, other.savedIndex);
-    this.#loadedAtIndex = Math.max(this.#loadedAtIndex, other.#loadedAtIndex);
     this.#fed = [...this.views.keys()];
     void other.close();
     this.restartAt(this.feed.cursor);
@@ -240,16 +248,21 @@ export class Track {
   }
 
   /** Whether the keys of all events that the track has not counted were stored with those events. */
-  #getsKeysFromEntries(view: Derived | CheckpointRecord): boolean {
-    if (!hasKeyRows(view)) return false;
-    const keylessIndex = this.context.scope.keyRows.lastKeylessIndex(view.aggregateType);
-    return this.countedIndex >= Math.max(keylessIndex, this.#loadedAtIndex);
+  #getsKeysFromEntries(record: CheckpointRecord | undefined): boolean {
+    if (record === undefined || !hasKeyRows(record)) return false;
+    const keylessIndex = this.context.scope.keyRows.lastKeylessIndex(record.aggregateType);
+    return this.countedIndex >= Math.max(keylessIndex, this.#knownSince.get(record.number)!);
+  }
+
+  #recordKnown({ number }: CheckpointRecord): void {
+    this.#knownSince.getOrInsert(number, this.context.scope.appliedIndex);
   }
 
   /** Reads a step, without the events that only views with stored keys would need. */
   async #readNeededEvents(): Promise<FedEvent[]> {
     const { cursor } = this.feed;
-    const needy = () => [...this.views.keys()].filter((view) => !this.#getsKeysFromEntries(view));
+    const needy = () =>
+      [...this.views.keys()].filter((view) => !this.#getsKeysFromEntries(this.views.get(view)));
     const isFed = (views: readonly Derived[]) => views.every((view) => this.#fed.includes(view));
     for (let views = needy(); ;) {
       if (!isFed(views) || views.length < this.#fed.length) {
@@ -389,6 +402,7 @@ export class Track {
         return;
       }
       this.views.set(view, record);
+      this.#recordKnown(record);
       this.savedIndex = decodeCursor(record.cursor).fromIndex;
     }
     this.unsavedSteps = 0;
