@@ -12,7 +12,8 @@ import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import type { CheckpointRecord } from '../../src/core/stream/checkpoints.js';
 import { keyInSlot } from '../../src/engines/postgres/stored-rows.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
-import { kindAndSlotOf, parseDerivedKey, ROW_KINDS } from '../../src/partition/rows/keys.js';
+import { latin1Text } from '../../src/lib/binary/bytes.js';
+import { kindAndSlotOf, parseDerivedKey, parseKeyRowKey, ROW_KINDS } from '../../src/partition/rows/keys.js';
 import { idOf } from '../../src/partition/views/derive-step.js';
 import type { Row } from '../../src/ports/key-value-store.js';
 import { type DiskImage, durableRows } from '../support/disk-image.js';
@@ -79,7 +80,10 @@ function rowsIn(image: DiskImage): StoredRow[] {
 /** Returns each partition's indexes. */
 function indexesIn(rows: readonly StoredRow[]): StoredIndex[] {
   const rowsOf = (kind: number) => rows.filter(({ key }) => kindAndSlotOf(key).kind === kind);
-  const keyRows = rowsOf(ROW_KINDS.customerKeys);
+  const customers = [
+    ...rowsOf(ROW_KINDS.customerKeys).map((row) => ({ ...row, who: latin1Text(row.key) })),
+    ...rowsOf(ROW_KINDS.eventKey).map((row) => ({ ...row, who: parseKeyRowKey(row.key).address.customerId })),
+  ];
   return rowsOf(ROW_KINDS.keepers).flatMap(({ partition, value }) =>
     decodeCheckpoints(value)
       .keepers.filter(({ id }) => id.startsWith('index/'))
@@ -87,9 +91,13 @@ function indexesIn(rows: readonly StoredRow[]): StoredIndex[] {
         ...record,
         partition,
         name: record.id.split('/')[1]!,
-        customerCount: keyRows.filter(
-          (row) => row.partition === partition && parseDerivedKey(row.key).checkpoint === record.number,
-        ).length,
+        customerCount: new Set(
+          customers
+            .filter(
+              (row) => row.partition === partition && parseDerivedKey(row.key).checkpoint === record.number,
+            )
+            .map(({ who }) => who),
+        ).size,
       })),
   );
 }
