@@ -122,9 +122,5 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
 ];
 
 function viewsBeginOffBy(offset: number): Patch {
-  return insertAfter(
-    'src/partition/views/view-track.ts',
-    'cursor: Cursor) { this.context = context;',
-    shiftCursor(offset),
-  );
+  return insertAfter('src/partition/views/view-track.ts', 'this.context = context;', shiftCursor(offset));
 }
