@@ -172,9 +172,9 @@ export class Eraser {
   /** Leaves a customer to a later round while it has key rows. Only the leader's entries delete those, and they name them. */
   async #withoutKeys(scope: PartitionScope, erasures: Erasure[]): Promise<Erasure[]> {
     if (erasures.length === 0) return erasures;
-    const hashes = new Set<number>();
-    for await (const { address } of keysRemovals(scope)) hashes.add(address.hash);
-    const isWaiting = ({ hash, isOfPartition }: Erasure) => !isOfPartition && hashes.has(hash);
+    const ready = new Set(erasures.map(({ hash }) => hash));
+    for await (const { address } of keysRemovals(scope)) ready.delete(address.hash);
+    const isWaiting = ({ hash, isOfPartition }: Erasure) => !isOfPartition && !ready.has(hash);
     for (const { value } of erasures.filter(isWaiting))
       this.expect(timeOfErasure(value), scope.clock.nowMs());
     return erasures.filter((erasure) => !isWaiting(erasure));
