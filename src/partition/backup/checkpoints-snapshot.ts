@@ -19,7 +19,7 @@ import { asBuffer } from '../../lib/binary/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionStorage, Row, RowScan } from '../../ports/storage.js';
 import { consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
-import { customerAddress, parseDerivedKey, parseTruncationVersionKey, type SlotKeys } from '../rows/keys.js';
+import { addressOf, parseDerivedKey, parseTruncationVersionKey, type SlotKeys } from '../rows/keys.js';
 import type { KindsWhere, RowKind } from '../rows/row-kinds.js';
 import { customerOfTotal, customersNamedBy, withoutCustomers } from './scrub-checkpoints.js';
 
@@ -129,7 +129,7 @@ export function expectNamedCustomers(keys: SlotKeys, { keepers }: Checkpoints, h
 }
 
 function customerKey(keys: SlotKeys, customerId: string): Buffer {
-  return keys.customer(customerAddress('', customerId, customerHash('', customerId)));
+  return keys.customer(addressOf(customerId));
 }
 
 /**

@@ -2,7 +2,7 @@
 import { customerHash } from '../../core/hash.js';
 import type { Cursor, InheritedCursor, ScanCursor } from '../../core/stream/cursor.js';
 import { hasPassedAll, type ScannedRemoval } from '../feed/removal-scan.js';
-import { customerAddress, type SlotKeys } from '../rows/keys.js';
+import { addressOf, type SlotKeys } from '../rows/keys.js';
 
 interface Stream {
   customerId: string;
@@ -29,7 +29,7 @@ export function passedEndOf(keys: SlotKeys, cursor: Cursor, commit: CommitPlace)
 function scannedEndOf(keys: SlotKeys, stream: Stream, { last }: ScanCursor): number {
   if (last === undefined) return 0;
   const keyOf = ({ customerId, aggregateType }: Stream) =>
-    keys.commit(customerAddress('', customerId, customerHash('', customerId)), aggregateType, 0);
+    keys.commit(addressOf(customerId), aggregateType, 0);
   const order = Buffer.compare(keyOf(stream), keyOf(last));
   if (order === 0) return last.revision + 1;
   return order < 0 ? Number.POSITIVE_INFINITY : 0;

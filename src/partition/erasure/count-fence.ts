@@ -1,9 +1,8 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
-import { customerHash } from '../../core/hash.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { RemoteRows } from '../../ports/remote-rows.js';
-import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
+import { addressOf, type CustomerAddress, type SlotKeys } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 
 /** A removal waits for a save of totals until the save is this old. */
@@ -112,16 +111,15 @@ function concerns(events: Events, customerId: string): boolean {
 }
 
 function hasRemoved(scope: FenceScope, events: Events): boolean | Promise<boolean> {
-  const addressOf = ({ customerId }: RecordedEvent) =>
-    customerAddress('', customerId, customerHash('', customerId));
   const isGone = (event: RecordedEvent) =>
     event.revision <
-    (scope.head(addressOf(event), event.aggregateType, 'peek')?.firstRevision ?? Number.POSITIVE_INFINITY);
+    (scope.head(addressOf(event.customerId), event.aggregateType, 'peek')?.firstRevision ??
+      Number.POSITIVE_INFINITY);
   return withRows(
     scope,
     () => events.some(({ event }) => isGone(event)),
     (hold) => {
-      for (const { event } of events) hold.add(scope.keys.customer(addressOf(event)));
+      for (const { event } of events) hold.add(scope.keys.customer(addressOf(event.customerId)));
     },
   );
 }

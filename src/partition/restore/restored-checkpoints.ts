@@ -1,7 +1,6 @@
 import { encodeCursor } from '../../codec/checkpoint.js';
 import { decodeConsumedStream, encodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
-import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import {
@@ -22,7 +21,7 @@ import { latin1Text } from '../../lib/binary/bytes.js';
 import { customerOfTotal } from '../backup/scrub-checkpoints.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
 import type { PartitionCopy } from '../partition-copy.js';
-import { customerAddress } from '../rows/keys.js';
+import { addressOf } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { idOf } from '../views/derive-step.js';
 import { checkDerivedRows, checkedCheckpointsChunk, outOfOrder } from './check-checkpoints.js';
@@ -118,7 +117,7 @@ export class RestoredCheckpoints {
         ...chunk.customers.map((row) => row.customerId),
         ...chunk.totals.map(customerOfTotal),
       ])
-        hold.add(this.copy.keys.customer(customerAddress('', id, customerHash('', id))));
+        hold.add(this.copy.keys.customer(addressOf(id)));
     });
     if (customers.length + totals.length === 0) return;
     await propose({ keepers: [changeOf(record, { customers, totals })], cursor: record.cursor, dropped: [] });
@@ -134,7 +133,7 @@ export class RestoredCheckpoints {
     asOfIndex: number | undefined,
   ): StreamHead | undefined {
     const { keys, customers } = this.copy;
-    const address = customerAddress('', customerId, customerHash('', customerId));
+    const address = addressOf(customerId);
     if (!keys.has(address.hash)) throw outOfOrder('has a customer of another partition');
     const customer = customers.published(address);
     if (asOfIndex !== undefined && customer?.hasTombstone) {

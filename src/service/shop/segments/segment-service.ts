@@ -7,7 +7,7 @@
 import { segmentProgressCoding, segmentQuestionCoding } from '../../../codec/shop/segments.js';
 import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { customerHash, HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import type { PartProgress, SegmentProgress } from '../../../core/shop/segments.js';
 import type { NodePeople } from '../../../features/people/node-people.js';
 import {
@@ -24,7 +24,7 @@ import { Semaphore } from '../../../lib/async/semaphore.js';
 import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import type { LocalPartitions } from '../../../partition/local-partitions.js';
 import type { Partition } from '../../../partition/partition.js';
-import { customerAddress } from '../../../partition/rows/keys.js';
+import { addressOf } from '../../../partition/rows/keys.js';
 import { withRows } from '../../../partition/rows/prefetch-rows.js';
 import { sleep } from '../../../ports/clock.js';
 import type { Engine } from '../../../ports/engine.js';
@@ -42,7 +42,7 @@ const SETTLE_MS_MAX = 1000;
 const RETRY_MS = 50;
 const RETRY_FOR_MS = 5000;
 const PAGES_AT_ONCE_MAX = 2;
-const DEFINITIONS = customerAddress('', DEFINITIONS_ID, customerHash('', DEFINITIONS_ID));
+const DEFINITIONS = addressOf(DEFINITIONS_ID);
 
 type Parts = Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers' | 'health'>;
 
