@@ -86,7 +86,7 @@ export class DeriveStep {
 
   /**
    * @param views with their checkpoints; a new view has none
-   * @param fed those that count events. The others only move their checkpoints.
+   * @param fed the views that count the step's events. For the other views, the step only moves the checkpoint.
    */
   constructor(
     context: DeriveContext,
