@@ -26,7 +26,7 @@ export const FEATURE_LEVELS = {
   totalPools: 12,
   /** An email address is claimed, restricted and indexed in its normal form alone. */
   normalEmails: 12,
-  /** The keys of `order`, `payment` and `$numbers` are stored with their events, in a row each. */
+  /** The keys of `order`, `payment`, `$numbers` and `$source-orders` are stored with their events, in a row each. */
   keyRows: 12,
 } as const;
 

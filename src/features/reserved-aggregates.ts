@@ -16,6 +16,7 @@ import {
 import { marksIndex, saleMarks } from './identity/sale-marks.js';
 import { statedTimes } from './identity/stated-times.js';
 import { numbersIndex } from './identity/vendor-number-lookup.js';
+import { sourceOrdersIndex } from './reports/source-orders-index.js';
 import { membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { deletionList } from './webhooks/deletion-list.js';
 import { lossList } from './webhooks/loss-list.js';
@@ -51,7 +52,7 @@ export function withReservedAggregates(model: Model): Model {
       refusalsIndex,
       namedSalesIndex,
       marksIndex,
-      ...(hasCustomer ? [numbersIndex, withKeyRows(numbersIndex)] : []),
+      ...(hasCustomer ? [numbersIndex, withKeyRows(numbersIndex), sourceOrdersIndex] : []),
     ],
     aggregate: lookUpWithReserved(model),
     previous: previous && { ...previous, aggregate: lookUpWithReserved(previous) },

@@ -15,7 +15,7 @@
  * - `segments` evaluates persons after events, at due times and for a new definition.
  * - `expiry` and `expirySweep` delete expired values and totals.
  * - `retention` truncates streams.
- * - `removedKeys` deletes the keys of removed customers from `order`, `payment` and `$numbers`.
+ * - `removedKeys` deletes the keys of removed customers from the indexes with key rows.
  * - `sales` finishes the moves of orders that a crash or an outage has interrupted.
  * - `visitors` removes anonymous visitors after `--expire-visitors-ms`.
  *

@@ -208,6 +208,7 @@ export const FURTHER_GUARDS: Files = {
     'tools/import/similar-files',
   ],
   'Sums stay right beside removals, restores, links and old feature levels': [
+    'contract/shop/appended-copies',
     'contract/shop/reports',
     'contract/shop/tracked-orders',
     'features/reports/order-times',

@@ -255,6 +255,7 @@ async function readForOrders(
     data: { orderId: `${customerId}-${at}`, itemCount: 1, total: euros(1000) },
     metadata: { paymentReference: `ch_${customerId}-${at}` },
   });
+  await client.identify({ customerId, anonymous: `device-of-${customerId}` });
   await client.append(
     customerId,
     Array.from({ length: earlierCount }, (_, at) => orderOf(at)),
@@ -265,16 +266,22 @@ async function readForOrders(
     await client.append(customerId, orderOf(at));
     expect(await first(client.find('payment', `ch_${customerId}-${at}`))).toMatchObject({ customerId });
   }
-  return { rows: read.got - before.got, bytes: read.gotBytes - before.gotBytes };
+  return {
+    rows: read.got - before.got,
+    bytes: read.gotBytes - before.gotBytes + read.scannedCommitBytes - before.scannedCommitBytes,
+  };
 }
 
 async function expectNoGrowthWithOrders(options: StartNodeOptions): Promise<void> {
   const read = countRowsRead();
   const shop = await startShop(options);
+  // On PostgreSQL, a partition's first orders start the scan for a filter, and read the ledger meanwhile.
+  for (const customerId of ['a', 'b', 'c', 'd', 'e', 'f']) await readForOrders(shop, read, customerId, 1);
   const ofNew = await readForOrders(shop, read, 'new', 1);
   const ofOld = await readForOrders(shop, read, 'old', ORDERS_MANY);
   expect(ofOld.rows - ofNew.rows).toBeLessThan(ORDERS_MANY / 4);
-  // One read of a list of the earlier keys for each order would be more than ten times this.
+  // One read of a list of the earlier keys for each order would be more than ten times this, and one of the earlier
+  // events twice this.
   expect(ofOld.bytes - ofNew.bytes).toBeLessThan(ORDERS_MANY * MEASURED_ORDERS);
 }
 

@@ -1,3 +1,4 @@
+import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import { onNodeOpened } from './opened-nodes.js';
 
 export interface RowsRead {
@@ -5,11 +6,12 @@ export interface RowsRead {
   got: number;
   scanned: number;
   gotBytes: number;
+  scannedCommitBytes: number;
 }
 
 /** Counts the rows that are read by all nodes that open from now on, on either engine. */
 export function countRowsRead(): RowsRead {
-  const read: RowsRead = { got: 0, scanned: 0, gotBytes: 0 };
+  const read: RowsRead = { got: 0, scanned: 0, gotBytes: 0, scannedCommitBytes: 0 };
   onNodeOpened(({ engine: { storage } }) => {
     const { getSync, scan } = storage;
     storage.getSync = (key) => {
@@ -23,6 +25,8 @@ export function countRowsRead(): RowsRead {
       const next = async (rowsMax: number) => {
         const rows = await opened.next(rowsMax);
         read.scanned += rows.length;
+        for (const { key, value } of rows)
+          if (key[1] === ROW_KINDS.commit) read.scannedCommitBytes += value.length;
         return rows;
       };
       return { next, close: () => opened.close() };

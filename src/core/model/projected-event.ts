@@ -1,7 +1,10 @@
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
-import type { Aggregate, FoldedEvent } from './aggregate.js';
+import type { Aggregate } from './aggregate.js';
 import { PostponedCall } from './loop-guard.js';
 import type { ProjectedEvent } from './view-types.js';
+
+/** An event as it is stored, with its JSON parsed. */
+type ParsedEvent = Omit<ProjectedEvent, 'aggregateType' | 'state'>;
 
 /**
  * Wraps an event for the projections of its aggregate. They all share it, so it is deeply frozen.
@@ -9,7 +12,7 @@ import type { ProjectedEvent } from './view-types.js';
  */
 export function projectedEvent(
   aggregate: Aggregate,
-  event: FoldedEvent,
+  event: ParsedEvent,
   stateAfter: () => unknown,
 ): ProjectedEvent {
   return Object.freeze(new EventWithState(aggregate, event, stateAfter));
@@ -29,12 +32,13 @@ class EventWithState implements ProjectedEvent {
   readonly occurredAtMs: number;
   readonly isTimeGiven: boolean | undefined;
   readonly recordedAtMs: number;
+  readonly #isImported: boolean | undefined;
   readonly #stateAfter: () => unknown;
   #state: unknown;
   /** Set while a guarded function has the event. See `StateReader`. */
   #hold: Hold | undefined;
 
-  constructor(aggregate: Aggregate, event: FoldedEvent, stateAfter: () => unknown) {
+  constructor(aggregate: Aggregate, event: ParsedEvent, stateAfter: () => unknown) {
     const { version, data } = aggregate.newest(event.type, event.version, event.data);
     this.aggregateType = aggregate.type;
     this.type = event.type;
@@ -46,7 +50,13 @@ class EventWithState implements ProjectedEvent {
     this.occurredAtMs = event.occurredAtMs;
     this.isTimeGiven = event.isTimeGiven;
     this.recordedAtMs = event.recordedAtMs;
+    this.#isImported = event.isImported;
     this.#stateAfter = stateAfter;
+  }
+
+  /** An accessor, so that it is not among the fields that an author's function can list or copy. */
+  get isImported(): boolean | undefined {
+    return this.#isImported;
   }
 
   get state(): unknown {

@@ -82,6 +82,8 @@ export interface Index extends Derived {
 /** An event as projections see it: in its newest shape, with the customer's state after it. See `projectedEvent`. */
 export interface ProjectedEvent extends FoldedEvent {
   readonly aggregateType: string;
+  /** Whether an import has stored the event. Only built-in indexes may rely on it. */
+  readonly isImported?: boolean | undefined;
   /** Folded on first access. */
   readonly state: unknown;
 }

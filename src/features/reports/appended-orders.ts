@@ -1,29 +1,37 @@
 /** Voids an appended order that a source has stored already, before the append is answered. */
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { ProposedEvent } from '../../core/customer-store.js';
+import type { Model } from '../../core/model/model.js';
+import { stagesFor } from '../../core/model/stage.js';
+import type { Index } from '../../core/model/view-types.js';
 import { STATING_EVENTS } from '../../core/shop/sales/report.js';
+import { orderKeysIn } from '../../core/shop/sales/source-order-keys.js';
 import { REPORTED_FIELD } from '../../core/shop/sales/stored-report.js';
 import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
-import { asBuffer } from '../../lib/binary/bytes.js';
-import { identity } from '../identity/aggregates.js';
+import { asBuffer, parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { WriteCheck } from '../profiles/checked-writes.js';
-import type { PeekState } from '../profiles/room-check.js';
 import type { SaleSettler } from './sale-settler.js';
+import { sourceOrdersIndex } from './source-orders-index.js';
 
 /** The metadata of each order that the ledger appends has one of these. */
 const LEDGER_SIGNS = [`"${REPORTED_FIELD}":{"id":`, `"source":"${TRACKING_SOURCE}"`].map((text) =>
   Buffer.from(text),
 );
 
-export function appendedOrderCheck(settler: SaleSettler, peek: PeekState): WriteCheck {
+/** False only if the index lacks the key in the customer's partition, which this node leads. */
+export type MayHaveKey = (customerId: string, index: Index, key: string) => boolean;
+
+export function appendedOrderCheck(settler: SaleSettler, model: Model, mayHaveKey: MayHaveKey): WriteCheck {
+  const concerns = (event: ProposedEvent) => event.type === STATING_EVENTS.order && !isOfLedger(event);
+  const mayBeCopy = (customerId: string, { data }: ProposedEvent) =>
+    orderKeysIn(parseJsonBytes(data)).some((key) => mayHaveKey(customerId, sourceOrdersIndex, key));
+  // A stage may store another order id than the caller has sent.
+  const areStoredAsSent = stagesFor(model.intake, CUSTOMER, STATING_EVENTS.order).length === 0;
   return {
-    concerns: (event) => event.type === STATING_EVENTS.order && !isOfLedger(event),
-    passesAtOnce(customerId, _, { firstRevision }) {
-      if (firstRevision === 0) return true;
-      // Every report, webhook and tracked message identifies its customer, and the customer's row shows that at once.
-      const cached = peek(customerId, identity.type);
-      return cached?.laterEventCount === 0 && cached.state === undefined;
-    },
+    concerns,
+    passesAtOnce: (customerId, events, { firstRevision }) =>
+      firstRevision === 0 ||
+      (areStoredAsSent && !events.some((event) => concerns(event) && mayBeCopy(customerId, event))),
     failure: `an order is appended to the stream ${CUSTOMER}, but it is unknown whether a source has stored it too`,
     async run(written, context) {
       // An import has asked the ledger itself.

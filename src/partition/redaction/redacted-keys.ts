@@ -2,7 +2,7 @@ import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import type { ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
 import { parsedEvent } from '../../core/model/folded-event.js';
 import { isSameJson } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
@@ -133,18 +133,19 @@ function keepsKeyRows(
 ): boolean {
   if (!hasKeyRows(index)) return false;
   const textsOf = (stored: RecordedEvent) =>
-    eventKeysOf(aggregate, index, parsedEvent(stored), () => aggregate.initial, leftOutKeys).map(latin1Text);
+    eventKeysOf(aggregate, index, stored, () => aggregate.initial, leftOutKeys).map(latin1Text);
   return isSameJson(textsOf(event), textsOf(redactedEvent(event, event, [redaction])));
 }
 
 function eventKeysOf(
   aggregate: Aggregate,
   { eventTypes, keysOfEvent }: Index,
-  event: FoldedEvent,
+  stored: RecordedEvent,
   state: () => unknown,
   leftOutKeys: Uint8Array[],
 ): Uint8Array[] {
-  if (eventTypes.size > 0 && !eventTypes.has(event.type)) return [];
+  if (eventTypes.size > 0 && !eventTypes.has(stored.type)) return [];
+  const event = { ...parsedEvent(stored), isImported: stored.isImported };
   return keysOr(leftOutKeys, () => keysOfEvent!(projectedEvent(aggregate, event, state)));
 }
 
@@ -190,7 +191,7 @@ class KeyFold {
     const event = parsedEvent(stored);
     this.advance(() => this.aggregate.fold(this.state(), event));
     for (const [index, keys] of this.eventKeys)
-      for (const key of eventKeysOf(this.aggregate, index, event, this.state, this.#leftOutKeys))
+      for (const key of eventKeysOf(this.aggregate, index, stored, this.state, this.#leftOutKeys))
         keys.set(latin1Text(key), key);
   }
 

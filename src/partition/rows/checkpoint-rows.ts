@@ -82,6 +82,15 @@ export class CheckpointRows {
     return row;
   }
 
+  /** False only if no customer has the key after the entries that are applied. It never waits for a remote store. */
+  mayHavePosting(checkpoint: number, key: Uint8Array): boolean {
+    if (this.storage.remote === undefined)
+      return this.indexRow('latest', 'posting', checkpoint, key) !== undefined;
+    // This starts the filter's scan, after which the filter alone rules out most keys.
+    this.filters.recordMiss('posting', checkpoint, 'search');
+    return this.filters.mayHave('posting', checkpoint, key);
+  }
+
   putCheckpoints(batch: RowBatch, checkpoints: Checkpoints): void {
     batch.put(this.keys.checkpoints(), encodeCheckpoints(checkpoints));
     this.staged.checkpoints = checkpoints;

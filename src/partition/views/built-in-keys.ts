@@ -52,6 +52,7 @@ export class UnparsedEvent implements ProjectedEvent {
   readonly occurredAtMs: number;
   readonly isTimeGiven: boolean | undefined;
   readonly recordedAtMs: number;
+  readonly isImported: boolean | undefined;
   /** No built-in index takes its keys from both an event and the state. */
   readonly state = undefined;
   /** The JSON of `data`. */
@@ -69,6 +70,7 @@ export class UnparsedEvent implements ProjectedEvent {
     this.occurredAtMs = event.occurredAtMs;
     this.isTimeGiven = event.isTimeGiven;
     this.recordedAtMs = event.recordedAtMs;
+    this.isImported = event.isImported;
     this.storedData = event.data;
   }
 

@@ -11,6 +11,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyPage, KeyQuery, RunMatches } from '../../core/key-pages.js';
+import { encodeKey } from '../../core/model/ordered-key.js';
 import type { Index, Key, Projection } from '../../core/model/view-types.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
@@ -182,6 +183,12 @@ export class ViewsJob implements Job {
   /** Whether the view is known to have counted all events up to `index`. */
   hasCounted(view: Derived, index: number): boolean {
     return this.latest?.isOpen === true && this.latest.counted(view, index) !== undefined;
+  }
+
+  /** False only if no applied event has this key in an index with key rows. It waits for nothing. */
+  mayHaveKey(index: Index, key: Key): boolean {
+    const record = this.latest?.isOpen ? this.latest.counted(index, Number.POSITIVE_INFINITY) : undefined;
+    return record === undefined || this.copy.checkpoints.mayHavePosting(record.number, encodeKey(key));
   }
 
   /** Deletes the expired runs of these keys, and joins the runs that count together. */

@@ -47,7 +47,7 @@ export class EventKeyWriter {
   }
 
   #keysOf(
-    { customerId, stampedAtMs }: AppendEntry,
+    { customerId, stampedAtMs, isImported }: AppendEntry,
     { aggregateType, events }: StreamAppend,
   ): readonly IndexKey[] | undefined {
     const stored = this.#storedIndexesOf(aggregateType);
@@ -67,6 +67,7 @@ export class EventKeyWriter {
           metadata,
           occurredAtMs: occurredAtMs ?? stampedAtMs,
           isTimeGiven: occurredAtMs !== undefined,
+          isImported,
           // These two are decided when the entry is applied, so no key depends on them.
           revision: 0,
           recordedAtMs: stampedAtMs,

@@ -12,7 +12,7 @@ import type { ConsentCheck } from '../../features/profiles/appended-consents.js'
 import { withChecks } from '../../features/profiles/checked-writes.js';
 import { redactWithCopies } from '../../features/profiles/redact-copies.js';
 import { type PeekState, roomCheck } from '../../features/profiles/room-check.js';
-import { appendedOrderCheck } from '../../features/reports/appended-orders.js';
+import { appendedOrderCheck, type MayHaveKey } from '../../features/reports/appended-orders.js';
 import { MarkedRemovals, storesProfile } from '../../features/reports/marked-removals.js';
 import { listOrders } from '../../features/reports/person-orders.js';
 import { settleBeforeRemoval } from '../../features/reports/settle-before-removal.js';
@@ -30,6 +30,7 @@ interface ShopServices {
   /** The store's own handlers. */
   readonly store: NodeCustomerStore;
   readonly peek: PeekState;
+  readonly mayHaveKey: MayHaveKey;
   readonly people: NodePeople;
   readonly consentCheck: ConsentCheck;
   readonly segments: NodeSegments;
@@ -58,7 +59,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
     services.consentCheck,
     sharedAddressCheck(deliveryParts),
     roomCheck(store, services.peek, people.profiles, people.services),
-    appendedOrderCheck(settler, services.peek),
+    appendedOrderCheck(settler, model, services.mayHaveKey),
   ];
   const removals = new MarkedRemovals({
     local: store,

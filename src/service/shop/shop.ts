@@ -118,6 +118,8 @@ export class Shop implements NodeFeatures {
     this.handlers = shopHandlers({
       store: localStore,
       peek,
+      mayHaveKey: (customerId, index, key) =>
+        local.ofCustomer(customerId)?.views.mayHaveKey(index, key) ?? true,
       people,
       consentCheck,
       segments: this.#segments.calls,

@@ -113,7 +113,12 @@ export function paymentKeys(
     ...mentions.map((number) => `order ${number}`),
     ...(chargedAtMs === undefined ? [] : [`time ${chargedAtMs}`]),
   ];
-  return keys.map((key) => key.slice(0, KEY_LENGTH_MAX).replace(/\p{Cs}/gu, ''));
+  return keys.map(indexKeyOf);
+}
+
+/** Shortens a text, and drops halves of surrogate pairs, so that an index accepts it. */
+export function indexKeyOf(text: string): string {
+  return text.slice(0, KEY_LENGTH_MAX).replace(/\p{Cs}/gu, '');
 }
 
 export function shares(one: readonly string[], other: readonly string[]): boolean {

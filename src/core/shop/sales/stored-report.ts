@@ -78,7 +78,9 @@ export interface StoredReport extends Report {
   readonly isRepair: boolean;
 }
 
-export function storedReportOf(event: SaleEvent): StoredReport {
+export function storedReportOf(
+  event: Omit<SaleEvent, 'customerId' | 'revision' | 'recordedAtMs'>,
+): StoredReport {
   const { metadata, appendId } = event;
   const field = metadata[REPORTED_FIELD];
   const reported = field === undefined ? undefined : REPORTED.safeParse(field).data;
