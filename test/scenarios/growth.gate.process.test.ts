@@ -268,21 +268,24 @@ async function readForOrders(
   }
   return {
     rows: read.got - before.got,
-    bytes: read.gotBytes - before.gotBytes + read.scannedCommitBytes - before.scannedCommitBytes,
+    bytes: read.gotBytes - before.gotBytes,
+    eventBytes: read.scannedCommitBytes - before.scannedCommitBytes,
   };
 }
 
 async function expectNoGrowthWithOrders(options: StartNodeOptions): Promise<void> {
   const read = countRowsRead();
-  const shop = await startShop(options);
+  const shop = await TrackedShop.startWithoutKeys({ deriveIntervalMs: 10, ...options });
+  onTestFinished(() => shop.close());
   // On PostgreSQL, a partition's first orders start the scan for a filter, and read the ledger meanwhile.
   for (const customerId of ['a', 'b', 'c', 'd', 'e', 'f']) await readForOrders(shop, read, customerId, 1);
   const ofNew = await readForOrders(shop, read, 'new', 1);
   const ofOld = await readForOrders(shop, read, 'old', ORDERS_MANY);
   expect(ofOld.rows - ofNew.rows).toBeLessThan(ORDERS_MANY / 4);
-  // One read of a list of the earlier keys for each order would be more than ten times this, and one of the earlier
-  // events twice this.
+  // One read of a list of the earlier keys for each order would be more than ten times this.
   expect(ofOld.bytes - ofNew.bytes).toBeLessThan(ORDERS_MANY * MEASURED_ORDERS);
+  // Each earlier order has over 100 bytes, so a single read of the ledger would be twice this.
+  expect(ofOld.eventBytes).toBeLessThan(ORDERS_MANY * 50);
 }
 
 describe("an order reads no more for a customer's earlier orders", { timeout: 120_000 }, () => {
