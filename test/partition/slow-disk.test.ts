@@ -22,6 +22,7 @@ import {
   valuesOf,
 } from '../support/store-requests.js';
 import { openWithoutLog } from '../support/test-storage.js';
+import { untilOrdersAreIndexed } from '../support/until-orders-are-indexed.js';
 
 const { customer, commit, value, appendId, foldedState, tombstone } = ROW_KINDS;
 const CUSTOMER_KINDS: readonly number[] = [customer, commit, value, appendId, foldedState, tombstone];
@@ -90,6 +91,7 @@ async function restartedNode(more: TestNodeOptions = {}) {
   await first.close();
   const node = await openTestNode(options);
   onTestFinished(() => node.close());
+  await untilOrdersAreIndexed(node);
   disk.preloadCount = 0;
   return { node, disk };
 }

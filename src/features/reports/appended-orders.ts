@@ -2,6 +2,7 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { ProposedEvent } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
+import { writingModel } from '../../core/model/rollout.js';
 import { stagesFor } from '../../core/model/stage.js';
 import type { Index } from '../../core/model/view-types.js';
 import { STATING_EVENTS } from '../../core/shop/sales/report.js';
@@ -22,20 +23,27 @@ const LEDGER_SIGNS = [`"${REPORTED_FIELD}":{"id":`, `"source":"${TRACKING_SOURCE
 export type MayHaveKey = (customerId: string, index: Index, key: string) => boolean;
 
 export function appendedOrderCheck(settler: SaleSettler, model: Model, mayHaveKey: MayHaveKey): WriteCheck {
-  const concerns = (event: ProposedEvent) => event.type === STATING_EVENTS.order && !isOfLedger(event);
-  const mayBeCopy = (customerId: string, { data }: ProposedEvent) =>
-    orderKeysIn(parseJsonBytes(data)).some((key) => mayHaveKey(customerId, sourceOrdersIndex, key));
+  const customer = writingModel(model).aggregates.find(({ type }) => type === CUSTOMER);
+  const canVoid = customer?.eventVersions.has('order-voided') === true;
+  const concerns = (event: ProposedEvent) =>
+    canVoid && event.type === STATING_EVENTS.order && !isOfLedger(event);
+  const mayBeCopy = (customerId: string, data: unknown) =>
+    orderKeysIn(data).some((key) => mayHaveKey(customerId, sourceOrdersIndex, key));
   // A stage may store another order id than the caller has sent.
-  const areStoredAsSent = stagesFor(model.intake, CUSTOMER, STATING_EVENTS.order).length === 0;
+  const hasStages = stagesFor(model.intake, CUSTOMER, STATING_EVENTS.order).length > 0;
   return {
     concerns,
     passesAtOnce: (customerId, events, { firstRevision }) =>
       firstRevision === 0 ||
-      (areStoredAsSent && !events.some((event) => concerns(event) && mayBeCopy(customerId, event))),
+      !events.some((one) => concerns(one) && (hasStages || mayBeCopy(customerId, parseJsonBytes(one.data)))),
     failure: `an order is appended to the stream ${CUSTOMER}, but it is unknown whether a source has stored it too`,
     async run(written, context) {
+      const { customerId } = written;
       // An import has asked the ledger itself.
-      if (!written.isImported) await settler.voidAppendedCopies(written.customerId, written, context);
+      if (written.isImported) return [];
+      const staged = hasStages ? await settler.storedSales(customerId, written, context) : undefined;
+      if (staged?.some(({ data }) => mayBeCopy(customerId, data)) !== false)
+        await settler.voidAppendedCopies(customerId, written, context);
       return [];
     },
   };

@@ -15,7 +15,7 @@ import { untilDecided } from '../../core/retry-budget.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { type Step, stepsOutOf } from '../../core/shop/sales/moves-between-customers.js';
 import { isFormerBuyer } from '../../core/shop/sales/order-holders.js';
-import type { Report } from '../../core/shop/sales/report.js';
+import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
 import {
   canHaveOtherHolders,
   copiesIn,
@@ -102,6 +102,11 @@ export class SaleSettler {
       await marks.add(customerId, marks.create({ kind: 'sale', ...entryFieldsOf(entry), before }), context);
     }
     return blocked.filter((sale) => concerns(sale, customerId));
+  }
+
+  /** Returns the events about sales that an append has stored. */
+  storedSales(customerId: string, appended: StoredRange, context: CallContext): Promise<NewSaleEvent[]> {
+    return this.#streamsOfSale(context).eventsOf(customerId, appended);
   }
 
   voidAppendedCopies(customerId: string, appended: StoredRange, context: CallContext): Promise<void> {

@@ -185,7 +185,7 @@ export class SaleStreams {
     if (appended === undefined) return undefined;
     if (appended.repeated || !appended.filteredEvents)
       return { decision, refusal, warnings, events: appended.repeated ? [] : events, appended };
-    const kept = await this.#eventsOf(stream.customerId, appended);
+    const kept = await this.eventsOf(stream.customerId, appended);
     return { decision, refusal, warnings: [...warnings, 'filtered'], events: kept, appended };
   }
 
@@ -266,10 +266,8 @@ export class SaleStreams {
     }
   }
 
-  async #eventsOf(
-    customerId: string,
-    { firstRevision, lastRevision }: AppendResult,
-  ): Promise<NewSaleEvent[]> {
+  /** Returns the events about sales that an append has stored. */
+  async eventsOf(customerId: string, { firstRevision, lastRevision }: StoredRange): Promise<NewSaleEvent[]> {
     if (lastRevision < firstRevision) return [];
     const range = {
       customerId,

@@ -58,7 +58,9 @@ export class BuildSurvey {
   constructor(options: BuildSurveyOptions) {
     this.#options = options;
     const indexes = [...options.builtInModel.indexes, ...options.model.indexes];
-    this.#neededNames = new Set(indexes.filter(({ isEager }) => isEager).map(({ name }) => name));
+    // An index that is new at this level has no earlier version, so the calls must be able to do without it.
+    const needed = indexes.filter(({ isEager, fromLevel }) => isEager && fromLevel === undefined);
+    this.#neededNames = new Set(needed.map(({ name }) => name));
     options.engine.peers.handle(METHOD, () => nodeBuildsCoding.encode(this.here()));
   }
 

@@ -1,37 +1,43 @@
 /** An appended order that a source has stored too counts once, although most appends never read the ledger. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { customer, filter } from '../../../src/core/model/index.js';
+import { createModel, customer, defineAggregate, sanitize, z } from '../../../src/core/model/index.js';
 import type { Model } from '../../../src/core/model/model.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { SALE_EVENTS } from '../../../src/core/shop/sales/report.js';
 import { parseJsonBytes, utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
 import { seededPrng } from '../../support/seeds.js';
 import { anAppend, anOrder, aRemove, eventsOf } from '../../support/store-requests.js';
+import { untilOrdersAreIndexed } from '../../support/until-orders-are-indexed.js';
 import { newDatabase, openShopNode } from '../engine.js';
 
-/** A stage may change an order's id, so under this model every appended order is compared with the ledger. */
-const ALWAYS_COMPARING = builtInModel.withAggregates(
-  [],
-  [],
-  [filter({ name: 'all', of: customer, keep: () => true })],
-);
+/** A `customer` of one's own has no built-in indexes, so every appended order is compared with the ledger. */
+const WITHOUT_INDEX = createModel([
+  defineAggregate({
+    type: 'customer',
+    stateVersion: 1,
+    initial: 0,
+    events: Object.fromEntries(
+      SALE_EVENTS.map((type) => [type, { schema: z.looseObject({}), fold: () => 0 }]),
+    ),
+  }),
+]);
 
 async function openShop(model: Model = builtInModel) {
   const database = newDatabase();
   const open = async () => {
     const opened = await openShopNode({ database, model, settings: { partitions: 1 } });
-    const search = { index: 'order', keys: {}, limit: 1, pageToken: '', isDescending: false };
-    // Appends rely on the index only once it has caught up with its own first entry.
-    for (const _ of [1, 2]) await onceBuilt(() => opened.queries.find(search, anyCall));
+    if (model !== WITHOUT_INDEX) await untilOrdersAreIndexed(opened);
     return opened;
   };
   let node = await open();
   onTestFinished(() => node.close());
   const events = (customerId: string) => eventsOf(node.store, customerId);
   return {
-    async reopen() {
+    async reopen(next = model) {
       await node.close();
+      model = next;
       node = await open();
     },
     append: (customerId: string, id: string) =>
@@ -77,7 +83,7 @@ describe('an appended order', () => {
 
   it.for([1, 2])('is voided exactly if a comparison with the ledger voids it (seed %i)', async (seed) => {
     const random = seededPrng(seed);
-    const shops = [await openShop(), await openShop(ALWAYS_COMPARING)];
+    const shops = [await openShop(), await openShop(WITHOUT_INDEX)];
     const steps = ['append', 'append', 'append', 'import', 'import', 'report', 'redact', 'remove'] as const;
     let voidCount = 0;
     for (let count = 1; count <= 160; count++) {
@@ -95,6 +101,28 @@ describe('an appended order', () => {
       if (step === 'append' && orders[0]!.at(-1)!.startsWith('-')) voidCount++;
     }
     expect(voidCount).toBeGreaterThan(5);
+  });
+
+  it('is voided if a stage gives it the id of an imported one', async () => {
+    const stage = sanitize({
+      name: 'no-prefix',
+      of: customer,
+      events: ['order-placed'],
+      mask: { 'data.orderId': (id: string) => id.replace('web-', '') },
+    });
+    const shop = await openShop(builtInModel.withAggregates([], [], [stage]));
+    await shop.import('ana', '1001');
+    await shop.append('ana', 'web-1002');
+    await shop.append('ana', 'web-1001');
+    expect(await shop.orders('ana')).toEqual(['+1001', '+1002', '+1001', '-1001']);
+  });
+
+  it('is voided if the index was built after the import', async () => {
+    const shop = await openShop(WITHOUT_INDEX);
+    await shop.import('ana', '1001');
+    await shop.reopen(builtInModel);
+    await shop.append('ana', '1001');
+    expect(await shop.orders('ana')).toEqual(['+1001', '+1001', '-1001']);
   });
 
   it('is voided if a redaction has given its id to an imported one', async () => {

@@ -12,6 +12,7 @@ import {
   eventsOf,
   orderIdsOf,
 } from '../../support/store-requests.js';
+import { untilOrdersAreIndexed } from '../../support/until-orders-are-indexed.js';
 
 let node: RingfoldNode;
 beforeEach(async () => {
@@ -50,6 +51,7 @@ it('each write of a run fails by itself', async () => {
 
 it('a run of appends needs fewer promises than it has appends', async () => {
   const COUNT = 500;
+  await untilOrdersAreIndexed(node);
   const { submit } = node.dispatcher({ access: undefined, meters: undefined });
   const results: AppendResult[] = [];
   let promiseCount = 0;
