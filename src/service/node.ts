@@ -368,6 +368,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         clock,
         partitions: local,
         problems: viewProblems,
+        viewVersions,
         clashes,
       }),
       builds,

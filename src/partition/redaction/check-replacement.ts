@@ -1,10 +1,12 @@
+import { CORRECTED_TO_FIELD } from '../../core/check-names.js';
 import type { StoredEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
-import { valueAt } from '../../core/model/json-value.js';
+import { isSameJson, valueAt } from '../../core/model/json-value.js';
 import { pathText } from '../../core/model/path-text.js';
+import { metadataOf } from '../../core/model/stored-json.js';
 import { eventPath, REDACTED, type RedactRequest, type Replacement } from '../../core/redaction.js';
-import { utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
+import { parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { spliceJson } from '../../lib/json/splice-json.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { checkMetadata, parseJson } from '../write/prepare-append.js';
@@ -53,4 +55,19 @@ export function checkedReplacement(
     const text = `with ${what} the event is not valid: ${message}. Give a replacement that passes (--with)`;
     throw new RingfoldError(code, text, { details });
   }
+}
+
+/**
+ * A report or an import may quote an event's data in that event's metadata. Returns the replacement for each quote that
+ * has the same value at the same path.
+ */
+export function replacementsInQuotes(event: StoredEvent, { path, json }: Replacement): Replacement[] {
+  const quotes = metadataOf(event)[CORRECTED_TO_FIELD];
+  if (path[0] !== 'data' || !Array.isArray(quotes)) return [];
+  const value = valueAt(parseJsonBytes(event.data), path.slice(1));
+  return quotes.flatMap((quote, at) =>
+    isSameJson(valueAt(quote, path), value)
+      ? { path: ['metadata', CORRECTED_TO_FIELD, String(at), ...path], json }
+      : [],
+  );
 }

@@ -42,7 +42,7 @@ import type { CustomerWrites } from '../write/customer-writes.js';
 import { dropCheckpoints } from '../write/save-checkpoints.js';
 import { absentTotals } from './absent-totals.js';
 import { indexesOf } from './apply-redaction.js';
-import { checkedReplacement } from './check-replacement.js';
+import { checkedReplacement, replacementsInQuotes } from './check-replacement.js';
 import { redactedKeys } from './redacted-keys.js';
 
 /** Attempts at a redaction. A few suffice: the customer's new writes wait, so only writes in flight can conflict. */
@@ -126,7 +126,7 @@ export class Redactions {
     const added: Redaction = {
       aggregateType,
       revision,
-      replacements: [replacement],
+      replacements: [replacement, ...replacementsInQuotes(event, replacement)],
       appendIds: await this.appendIdsOf(scope, address, appendId),
       atMs: Math.max(stampedAtMs, (earlier?.atMs ?? 0) + 1),
       actor: isActor(principal) ? principal : '',

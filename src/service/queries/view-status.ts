@@ -7,6 +7,7 @@ import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Derived } from '../../partition/views/derive-step.js';
 import type { LeftOut } from '../../partition/views/read-keys.js';
 import type { ViewProblems } from '../../partition/views/view-problems.js';
+import type { ViewVersions } from '../../partition/views/view-versions.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { ClashCount, Clashes } from './clash-count.js';
 
@@ -18,6 +19,7 @@ interface ViewStatusParts {
   readonly clock: Clock;
   readonly partitions: LocalPartitions;
   readonly problems: ViewProblems;
+  readonly viewVersions: ViewVersions;
   readonly clashes: ClashCount;
 }
 
@@ -38,9 +40,12 @@ export class ViewStatus {
 
   /** The views that are being built, or have problems, by name. */
   status(): DerivedStatus[] {
-    const { model, partitions, problems } = this.#parts;
+    const { model, partitions, problems, viewVersions } = this.#parts;
     const clashes: ReadonlyMap<Derived, Clashes> = this.#parts.clashes.latest;
-    const views = viewsOf(model).sort(byName);
+    // The problems of a replaced version end with it.
+    const views = viewsOf(model)
+      .filter((view) => !viewVersions.isRetired(view))
+      .sort(byName);
     const jobs = partitions.owned().map((partition) => partition.views);
     const progress = jobs.map((job) => job.progress());
     const faults = jobs.map((job) => job.faults(views));

@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { createModel, customer, defineAggregate, filter, z } from '../../../src/core/model/index.js';
 import type { Model } from '../../../src/core/model/model.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
+import { NO_BYTES, utf8Text } from '../../../src/lib/binary/bytes.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
 import { orderOnDay, peopleOf } from '../../support/people.js';
@@ -57,6 +58,22 @@ describe('a report', () => {
     expect(await orders()).toMatchObject([
       { id: '#1002', paidMinor: 3400, refundedMinor: 500, netSalesMinor: 2900, sources: ['shop'] },
     ]);
+  });
+
+  it('keeps no copy of a value in the event that was redacted, and still counts once', async () => {
+    const { node, report, orders } = await open();
+    await report(orderReport({ id: 'secret' }));
+    const place = { customerId: 'ana', aggregateType: 'customer', revision: 0, path: ['orderId'] };
+    const redact = () => node.store.redact({ ...place, replacement: NO_BYTES }, anyCall);
+    const stored = async () => {
+      const [event] = await eventsOf(node.store, 'ana');
+      return [event!.data, event!.metadata].map((bytes) => utf8Text(bytes).includes('secret'));
+    };
+    expect(await stored()).toEqual([true, true]);
+    expect([await redact(), await redact()]).toMatchObject([{ repeated: false }, { repeated: true }]);
+    expect(await stored()).toEqual([false, false]);
+    expect(await report(orderReport({ id: 'secret' }))).toMatchObject({ status: 'unchanged' });
+    expect(await orders()).toMatchObject([{ netSalesMinor: 3400 }]);
   });
 
   it('goes to the linked customer who has the order', async () => {
