@@ -2,6 +2,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
+import { LIMITS } from '../../../src/core/limits.js';
 import { defineBuiltInIndex } from '../../../src/core/model/define-index.js';
 import { customer } from '../../../src/core/model/index.js';
 import { normalEmail } from '../../../src/core/model/normal-forms.js';
@@ -223,4 +224,23 @@ it('a new cluster never builds the old versions', async () => {
   const { find, copiesOf } = await shopOf(cluster);
   expect(await find(cluster.nodes[2]!, 'email', 'a7@example.com')).toEqual(['buyer-7']);
   expect(copiesOf(oldVersions)).toEqual([0, 0, 0]);
+});
+
+it('the status stops warning of dropped keys once their index is replaced', async () => {
+  const cluster = await clusterAtPreviousLevel(PARTITIONS, {
+    ...options,
+    model: builtInModel,
+    settings: { ...options.settings, feedStepEventsMax: 1000 },
+  });
+  const { context } = await shopOf(cluster, 1);
+  const { store, admin } = cluster.nodes[0]!.node;
+  const orders = Array.from({ length: LIMITS.eventKeysPerCustomerMax }, (_, at) => anOrder(`later-${at}`));
+  await store.append(anAppend('buyer-0', orders), context());
+  const isWarning = async () => {
+    const views = await Promise.all(cluster.nodes.map(({ node }) => node.admin.describeNode(context())));
+    return JSON.stringify(views).includes('oldest ones');
+  };
+  await cluster.until(isWarning, 'the warning');
+  await admin.upgrade({ checkOnly: false }, context());
+  await cluster.until(async () => !(await isWarning()), 'the end of the warning');
 });
