@@ -12,7 +12,7 @@ export type { ReportWarning };
 export interface ReportResult {
   /** With `suppressed`, the sale belongs to a removed person. */
   readonly status: 'stored' | 'unchanged' | 'suppressed';
-  /** The customer who has the sale. Empty if suppressed. */
+  /** The customer who has the sale. Empty if the report is suppressed, or its order is gone. */
   readonly customerId: string;
   /** What this call has appended to that customer. */
   readonly events: readonly { readonly type: string; readonly data: unknown }[];

@@ -8,6 +8,8 @@ import { deleteRemovedKeys } from '../write/save-checkpoints.js';
 
 /** Rows that are read at a time. An entry deletes fewer than twice as many keys. */
 const ROWS_PER_STEP = 256;
+/** Deleting a key changes its own row and its posting. Ending a removal deletes only one row. */
+const ROWS_PER_KEY = 2;
 
 /** A customer whose keys in an index are hidden, and not all deleted yet. */
 interface KeysRemoval {
@@ -36,8 +38,8 @@ async function deleteAll(scope: PartitionScope): Promise<void> {
   for await (const removal of keysRemovals(scope)) {
     for await (const change of changesOf(scope, removal)) {
       step.push(change);
-      rowCount += Math.max(1, change.keys.length);
-      if (rowCount < ROWS_PER_STEP) continue;
+      rowCount += Math.max(1, ROWS_PER_KEY * change.keys.length);
+      if (rowCount < ROWS_PER_KEY * ROWS_PER_STEP) continue;
       await deleteRemovedKeys(scope, step.splice(0));
       rowCount = 0;
     }

@@ -155,7 +155,8 @@ describe('a store in which an earlier release has counted a sale twice', () => {
     appendId: '0ff6f4cc-091e-5890-b18e-a64ecd343a65',
     events: [{ ...order('1001'), metadata: { source: 'tracking', messageId: 'm1' } }],
   };
-  const appended = { events: [order('#1001')] };
+  /** A node now voids an appended copy at once, so this one gets its number afterwards. */
+  const appended = { events: [order('not numbered')] };
 
   const importing =
     (file: string, ...words: string[]) =>
@@ -203,7 +204,10 @@ describe('a store in which an earlier release has counted a sale twice', () => {
     ['paid in two files', [charged, ...imported], { paid: 100 }],
   ] as const)('%s', ([, appends, wrongSums]) => {
     it.for(Object.entries(writers))('is repaired by %s, which says so once', async ([, write]) => {
-      for (const append of appends) await shop.client.appendMany([{ customerId, ...append }]);
+      for (const [revision, append] of appends.entries()) {
+        await shop.client.appendMany([{ customerId, ...append }]);
+        if (append === appended) await shop.client.redact(customerId, revision, 'orderId', { with: '#1001' });
+      }
       expect(await shop.sums(customerId)).toMatchObject(wrongSums);
 
       expect(await write()).toBe(true);
