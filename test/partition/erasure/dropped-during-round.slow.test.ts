@@ -55,6 +55,9 @@ async function removeDuringRound({ isSplitPending = false } = {}) {
   hold = (operation) => (operation === 'sleep' && !erasure.isUnfinished ? testEnd : undefined);
   await consumed.change('forget');
   await remove('ada');
+  // The round leaves a customer to the next one while that customer has key rows.
+  const { keyRows } = node.partitions[0]!.copy.checkpoints;
+  await waitUntil(() => !keyRows.mayHaveRemoved, "the deletion of Ada's keys");
   const holders = () => filesHolding(directory, [SECRET]);
   expect(await holders()).not.toEqual([]);
   return { storage: storageOn(store), resumeScan, hasReceipt, holders };
