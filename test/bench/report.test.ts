@@ -267,10 +267,10 @@ describe('the report of a benchmark', () => {
     expect(published()).toEqual(before);
   });
 
-  it('is published with fourteen headline figures', () => {
+  it('is published with sixteen headline figures', () => {
     const published = readFileSync(new URL('../../bench/RESULTS.md', import.meta.url), 'utf8');
     const [, firstTable] = published.split('\n\n');
-    expect(firstTable?.split('\n').slice(2)).toHaveLength(14);
+    expect(firstTable?.split('\n').slice(2)).toHaveLength(16);
   });
 
   it('is the source of the figures in the README', () => {
