@@ -5,7 +5,7 @@
 import { RingfoldError } from './errors.js';
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */
-export const FEATURE_LEVEL = 12;
+export const FEATURE_LEVEL = 13;
 
 /**
  * What this release's level brings, by name. Write each level as a number. Then the next release cannot move a flag along

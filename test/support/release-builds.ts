@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 /** The previous release. Its clusters roll to this version, and its programs go on working. */
-const COMMIT = '8bf8894cf1de92611889aa477f4f6716631a56c5';
+const COMMIT = '76f80b0b0b02d63d160e7980c5c5510ec9c3735a';
 const REPOSITORY = fileURLToPath(new URL('../..', import.meta.url));
 /** The commit is built once, and kept for later tests and runs. */
 const BUILDS = join(REPOSITORY, 'dist-releases');

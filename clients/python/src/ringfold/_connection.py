@@ -12,7 +12,7 @@ from ._routes import Routes
 SILENCE_SECONDS_MAX = 3.0
 CONNECT_SECONDS_MAX = 10.0
 # Nodes below this level would ignore the fields that they do not know, and report success.
-FEATURE_LEVEL_MIN = 11
+FEATURE_LEVEL_MIN = 12
 _TOO_OLD = (
     f"the cluster is below feature level {FEATURE_LEVEL_MIN}, which this version of Ringfold needs. "
     "Use the client of the cluster's version. To upgrade, make a backup with that version's command, "

@@ -7,8 +7,11 @@ export interface ProtocolRange {
   readonly max: number;
 }
 
-/** The protocol versions that this software speaks on a link. Earlier releases lack version 2, and TLS with the key. */
-export const PROTOCOL: ProtocolRange = { min: 1, max: 2 };
+/**
+ * The protocol versions that this software speaks on a link. Each release needs a higher `max`, even if no message has
+ * changed: a node that raises its store keeps older software out by offering only that version.
+ */
+export const PROTOCOL: ProtocolRange = { min: 1, max: 3 };
 
 /** One of the two sides refuses the link. */
 export class HandshakeRefusal extends Error {
