@@ -5,7 +5,6 @@ import {
   listConsumersCodec,
   takeEventsCodec,
 } from '../codec/wire/consume.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { call } from './call.js';
 import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
 
@@ -24,16 +23,6 @@ export const CONSUMER_CALLS = {
     route: 'any_node',
     right: (caller, { consumer }) => caller.need('consumers', consumer),
     rightToSend: (caller) => caller.needAny('consumers'),
-    needs: [
-      {
-        level: FEATURE_LEVELS.timerDates,
-        to: 'set a timer for a date',
-        when: ({ deliveries }) =>
-          deliveries.some(
-            ({ outcome }) => outcome.kind === 'done' && outcome.later.some(({ atMs }) => atMs !== undefined),
-          ),
-      },
-    ],
     filter: filterOutcomes,
     exchangeField: 20,
   }),

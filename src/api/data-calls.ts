@@ -16,9 +16,7 @@ import { getValuesCodec, writeCodec } from '../codec/wire/write.js';
 import { ALL } from '../core/access/account.js';
 import type { SearchContext } from '../core/access/authentication-gate.js';
 import { CUSTOMER } from '../core/access/caller.js';
-import { occurredByOf, READ_BY_OCCURRENCE } from '../core/as-of.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { LIMITS } from '../core/limits.js';
 import { readableModel } from '../core/readable-model.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
@@ -54,13 +52,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'lookup',
     codec: getCodec,
     route: { ...READ_AT_OWNER, followsSplit: true },
-    needs: [
-      {
-        level: FEATURE_LEVELS.businessTime,
-        to: READ_BY_OCCURRENCE,
-        when: ({ asOf }) => occurredByOf(asOf) !== undefined,
-      },
-    ],
     right: (caller, { aggregateType }) => caller.need('read', aggregateType),
     logAs: streamRead('get'),
     isFolded: true,
@@ -235,13 +226,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: restoreCodec,
     route: { customer: ({ customerHash }) => customerHash, effect: () => 'idempotent' },
-    needs: [
-      {
-        level: FEATURE_LEVELS.returningEvents,
-        to: 'restore removed events',
-        when: ({ returningAppends }) => returningAppends !== undefined,
-      },
-    ],
     // Only operators may restore, because restored events bring their own actors and times, and skip schemas and
     // stages.
     right: (caller) => caller.needOperate(),
@@ -293,7 +277,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     readsPartitions: true,
     codec: readTotalsCodec,
     route: 'any_node',
-    needs: [{ level: FEATURE_LEVELS.indexTotals, to: 'read the totals of an index' }],
     right: (caller, { index }, model) => caller.needView('indexes', index, model),
     logAs: ({ index }) => ['readTotals', { name: index }],
     filter: hideFoldFailures('indexes', ({ index }) => index),

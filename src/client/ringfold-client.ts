@@ -6,11 +6,9 @@
  */
 
 import { CUSTOMER_STORE_SERVICE } from '../api/customer-store-service.js';
-import { READ_BY_OCCURRENCE } from '../core/as-of.js';
 import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
 import { checkCustomerId } from '../core/check-names.js';
 import type { GetResult } from '../core/customer-store.js';
-import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { Model } from '../core/model/model.js';
 import type { Key } from '../core/model/view-types.js';
@@ -22,7 +20,7 @@ import { appendRequest } from './calls/append-request.js';
 import { awaitErasure } from './calls/await-erasure.js';
 import { checkAppends } from './calls/check-appends.js';
 import { CALL_OPTIONS, checkRequest } from './calls/check-request.js';
-import { askClusterId, askFeatureLevel, askReadableModel, requireLevel } from './calls/cluster-facts.js';
+import { askClusterId, askFeatureLevel, askReadableModel } from './calls/cluster-facts.js';
 import { QueryClient } from './calls/customer-queries.js';
 import { CustomerValues } from './calls/customer-values.js';
 import { explain } from './calls/explain.js';
@@ -224,10 +222,8 @@ export class RingfoldClient implements Client {
         checkHedging(options);
         return CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options));
       });
-      if (options.occurredBy === undefined) return this.#lookUp(customerId, checked, options);
-      return requireLevel(this.nodes, FEATURE_LEVELS.businessTime, READ_BY_OCCURRENCE, checked.bounds).then(
-        async () => markedAsPartial(await this.#lookUp<State>(customerId, checked, options)),
-      );
+      const found = this.#lookUp<State>(customerId, checked, options);
+      return options.occurredBy === undefined ? found : found.then(markedAsPartial);
     } catch (thrown) {
       return Promise.reject(thrown);
     }

@@ -1,9 +1,6 @@
 import type { GetRequest } from './customer-store.js';
 import { invalidArgument } from './errors.js';
 
-/** Completes the refusal below the feature level. */
-export const READ_BY_OCCURRENCE = 'read a state by the time at which its events occurred';
-
 interface Moments {
   readonly atRevision: number | undefined;
   readonly atTimeMs: number | undefined;

@@ -136,12 +136,6 @@ export interface TimerRequest {
   readonly data: Uint8Array;
 }
 
-/**
- * The `after_ms` that is sent with `at_ms`. A node of the previous release drops `at_ms`, also when it only forwards the
- * call. Every node refuses this delay, so such a timer fails instead of firing at once.
- */
-export const AFTER_MS_OF_DATE = Number.MAX_SAFE_INTEGER;
-
 /** A delay between attempts that stands for "until an operator retries it". */
 export const UNTIL_RETRIED_MS = 3e12;
 

@@ -18,26 +18,6 @@ export const FEATURE_LEVELS = {
   twoDisks: 12,
   /** A restore adds the backup's accounts to the cluster's own. */
   addedAccounts: 12,
-  /** A removal records what projections have counted, and restored events keep their times and their origins. */
-  returningEvents: 12,
-  /** An index marks the customers that it has left out, with a key that no search returns. */
-  leftOutKeys: 12,
-  /** The checkpoint of shared totals records the range with which it began. */
-  totalPools: 12,
-  /** An email address is claimed, restricted and indexed in its normal form alone. */
-  normalEmails: 12,
-  /** The keys of `order`, `payment`, `$numbers` and `$source-orders` are stored with their events, in a row each. */
-  keyRows: 12,
-  /** The keys of an index can carry amounts, and every index answers with totals. */
-  indexTotals: 12,
-  /** A rule can read the customer's other aggregates, and the entry of a `write` has guards. */
-  ruleReads: 12,
-  /** A lookup can leave out the events that occurred after a time. */
-  businessTime: 12,
-  /** A timer can be set for a date. */
-  timerDates: 12,
-  /** A consumer's events name their cause, and a timer keeps it. */
-  eventCauses: 12,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

@@ -1,6 +1,5 @@
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hasBuiltInFields } from '../core/model/built-in-versions.js';
-import { withKeyRows } from '../core/model/define-index.js';
 import type { Model } from '../core/model/model.js';
 import { segmentEvents } from '../core/model/segment-events.js';
 import {
@@ -52,7 +51,7 @@ export function withReservedAggregates(model: Model): Model {
       refusalsIndex,
       namedSalesIndex,
       marksIndex,
-      ...(hasCustomer ? [numbersIndex, withKeyRows(numbersIndex), sourceOrdersIndex] : []),
+      ...(hasCustomer ? [numbersIndex, sourceOrdersIndex] : []),
     ],
     aggregate: lookUpWithReserved(model),
     previous: previous && { ...previous, aggregate: lookUpWithReserved(previous) },

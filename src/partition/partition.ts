@@ -150,7 +150,7 @@ export class Partition {
     this.feeds = new Feeds(copy, model, foundedRange);
     this.histories = new Histories(copy, positions, environment);
     this.consumers = new PartitionConsumers(copy, environment.jobs, this.writes, environment);
-    this.backupRestore = new PartitionRestore(copy, model, environment.featureLevel);
+    this.backupRestore = new PartitionRestore(copy, model);
     let { published } = copy.restoration;
     copy.followState(() => {
       if (published !== copy.restoration.published) environment.onRestoration();

@@ -243,8 +243,6 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
         viewVersions,
-        featureLevel: () => catalog.featureLevel,
-        catalog,
         slowViews: new SlowViews(clock),
         writePacer: new WritePacer(clock),
         finishedRestoreId: () => this.gate.restore?.restoreId,

@@ -6,7 +6,6 @@ import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { uuidText } from '../../src/lib/uuid/uuid.js';
 import { ConsumedNode, done, failure, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
-import { storeAtPreviousLevel } from '../support/previous-level.js';
 import { anEvent, anOrder, appendIdOf, aRemove, aWrite, eventsOf } from '../support/store-requests.js';
 import { onEmbeddedEngine, openConsumedNode } from './engine.js';
 
@@ -198,36 +197,26 @@ describe("another customer's event", () => {
 onEmbeddedEngine(() => {
   const keep = ({ data }: { data: { id: string } }) => data.id !== 'dropped';
   const filtering = model.withAggregates([], [], [filter({ name: 'drops', of: invoices, keep })]);
-  const upgrade = ({ node }: ConsumedNode) => node.admin.upgrade({ checkOnly: false }, anyCall);
-
-  it('a timer from before the upgrade has no cause', async () => {
-    const mail = await ConsumedNode.open({ model, store: await storeAtPreviousLevel(1) });
-    await mail.append('ana', order());
-    await work(mail, timer('renew'));
-    await upgrade(mail);
-    await work(mail, issue('ana', '1', { causedBy: 'forged' }));
-    expect(await metadataOf(mail, 'ana')).toEqual([{ consumerChain }]);
-  });
 
   describe.each([undefined, 'report', 'handle'] as const)('with the refusal mode %s', (refusalMode) => {
     it.each([
       ['a rule', model, ['1']],
       ['a stage', filtering, ['1', 'dropped']],
-    ])('a write from before the upgrade counts once when it is repeated, under %s', async (_, model, ids) => {
-      const mail = await ConsumedNode.open({ model, store: await storeAtPreviousLevel(1) });
+    ])('a write counts once when it is repeated with other metadata, under %s', async (_, model, ids) => {
+      const mail = await ConsumedNode.open({ model });
       mail.request = { consumer: { ...MAIL, refusalMode } };
-      const outcome = done({ writes: ids.map((id) => write('bob', invoice(id))) });
+      // An earlier release stored the same write without its cause.
+      const outcome = (run: number) => done({ writes: ids.map((id) => write('bob', invoice(id, { run }))) });
       await mail.append('ana', order());
       await mail.append('ana');
-      await work(mail, outcome, done());
-      await upgrade(mail);
+      await work(mail, outcome(1), done());
       await mail.ask({ isLeaving: true });
       await mail.change('forget');
-      await work(mail, outcome);
+      await work(mail, outcome(2));
       // The next event comes only when the writes are done, and after any refusal.
       expect((await mail.take(1)).map(nameOf)).toEqual(['ana 1']);
       expect(await mail.view()).toMatchObject({ events: [] });
-      expect(await metadataOf(mail, 'bob')).toEqual([{ consumerChain }]);
+      expect(await metadataOf(mail, 'bob')).toMatchObject([{ run: 1 }]);
     });
   });
 });

@@ -11,7 +11,6 @@ import { done, MAIL } from '../support/consumed-node.js';
 import { aHistory, aStoredEvent } from '../support/histories.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
-import { clusterAtPreviousLevel } from '../support/previous-level.js';
 import { seededPrng } from '../support/seeds.js';
 import {
   anAppend,
@@ -296,28 +295,6 @@ describe('a rule that reads another aggregate', () => {
 });
 
 onEmbeddedEngine(() => {
-  it('below its feature level, only the writes that such a rule would check are refused', async () => {
-    await using cluster = await clusterAtPreviousLevel(1, { nodes: 3, model });
-    for (const { node } of cluster.running) {
-      const { append, change, write } = callsOf(node.store);
-      const issue = anAppend('ana', [ISSUED], INVOICES);
-      await expect(cluster.patiently(() => node.store.append(issue, anyCall))).rejects.toThrow(
-        'cannot run a rule that reads other aggregates yet: run `ringfold upgrade`',
-      );
-      expect(await write(changing('active'), issuing)).toBe('INVALID_ARGUMENT');
-      expect([await change('active'), await append([anEvent('noted', {})], INVOICES)]).toEqual([
-        'stored',
-        'stored',
-      ]);
-      const { checks } = await node.store.checkAppends({ ...issue, appends: [issue] }, anyCall);
-      expect(checks).toMatchObject([{ status: 'refused', error: { code: 'INVALID_ARGUMENT' } }]);
-    }
-    const { node } = cluster.running[0]!;
-    await cluster.patiently(() => node.admin.upgrade({ checkOnly: false }, anyCall));
-    expect(await callsOf(node.store).write(issuing, changing('ended'))).toBe('stored');
-    await cluster.replicasAgree();
-  });
-
   it('64 callers race cancellations against invoices while owners are killed, and no invoice follows an end', async () => {
     const [teamCount, teamSize, subscriptionCount] = [8, 8, 240];
     await using cluster = await MemoryCluster.start({ nodes: 3, model, settings: { partitions: 2 } });

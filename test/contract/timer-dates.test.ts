@@ -1,9 +1,8 @@
 import { expect, it } from 'vitest';
 import { NO_BYTES } from '../../src/lib/binary/bytes.js';
-import { ConsumedNode, done, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
+import { done, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
-import { storeAtPreviousLevel } from '../support/previous-level.js';
-import { onEmbeddedEngine, openConsumedNode } from './engine.js';
+import { openConsumedNode } from './engine.js';
 
 const YEAR_MS = 366 * 24 * HOUR_MS;
 const renewAt = (atMs: number, afterMs = 0) =>
@@ -51,18 +50,4 @@ it.each([
     { code: 'INVALID_ARGUMENT', message: expect.stringContaining(message) },
     undefined,
   ]);
-});
-
-onEmbeddedEngine(() => {
-  it('a date is refused until the upgrade', async () => {
-    const store = await storeAtPreviousLevel(1);
-    const mail = await ConsumedNode.open({ store });
-    await mail.append('ana');
-    const deliveries = (await mail.take(1)).map(({ id }) => ({ id, outcome: renewAt(0) }));
-    const request = { nodeId: '', consumer: MAIL.name, sessionId: 'process', deliveries };
-    const finish = async () => await mail.node.store.finishEvents(request, anyCall);
-    await expect(finish()).rejects.toThrow('cannot set a timer for a date yet: run `ringfold upgrade`');
-    await mail.node.admin.upgrade({ checkOnly: false }, anyCall);
-    expect(await finish()).toEqual([undefined]);
-  });
 });

@@ -20,17 +20,11 @@ const ADVICE =
 const OLD_BEHAVIOURS: UsesByFlag = {
   addedAccounts: 1,
   encryptedLinks: 1,
-  eventCauses: 1,
-  keyRows: 1,
-  leftOutKeys: 1,
-  normalEmails: 3,
-  returningEvents: 3,
-  totalPools: 2,
   twoDisks: 2,
 };
 
 /** These uses refuse, through a table or with an error of their own. */
-const OTHER_REFUSALS: UsesByFlag = { businessTime: 1, indexTotals: 2 };
+const OTHER_REFUSALS: UsesByFlag = {};
 
 /** By file: uses that name no flag, such as a comparison with a parameter, a constant or another node's level. */
 const WITHOUT_FLAG = {
@@ -58,7 +52,7 @@ const WITHOUT_FLAG = {
 };
 
 it('no flag is left from an earlier level', () => {
-  const earlier = Object.entries(FEATURE_LEVELS).filter(([, level]) => level !== FEATURE_LEVEL);
+  const earlier = Object.entries<number>(FEATURE_LEVELS).filter(([, level]) => level !== FEATURE_LEVEL);
   expect(earlier, 'delete these flags, with the code for the levels below them').toEqual([]);
 });
 

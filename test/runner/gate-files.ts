@@ -46,7 +46,6 @@ export const LAWS: Files = {
     'scenarios/index-builds',
     'contract/index-totals',
     'server/totals-and-business-time',
-    'service/queries/totals-in-a-cluster',
     'sim/views/views',
     'examples/billing',
   ],

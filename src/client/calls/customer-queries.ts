@@ -1,7 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ExchangeResults } from '../../api/exchange.js';
 import type { KeysRequest } from '../../core/customer-queries.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkKey } from '../../core/model/ordered-key.js';
 import type { Key, KeySelection } from '../../core/model/view-types.js';
@@ -32,7 +31,6 @@ import { callNode } from '../transport/owner-calls.js';
 import { callShared } from '../transport/shared-calls.js';
 import type { CallOptions, Client } from '../types.js';
 import { CALL_OPTIONS } from './check-request.js';
-import { requireLevel } from './cluster-facts.js';
 import { parsedJson } from './json-bytes.js';
 
 const LIST_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'states'];
@@ -100,10 +98,6 @@ export class QueryClient {
     });
     const { readTotals } = CUSTOMER_STORE_SERVICE;
     return new PageReading(request, LIMITS.pageItemsMax, async (part) => {
-      await requireLevel(this.nodes, FEATURE_LEVELS.indexTotals, 'read the totals of an index', {
-        ...bounds,
-        deadlineAtMs: this.deadlineOfPage(bounds),
-      });
       const encoded = readTotals.requestSerialize({ index: name, ...part });
       const { totals, nextPageToken } = await this.call('readTotals', readTotals, encoded, part, bounds);
       return { items: totals, nextPageToken };

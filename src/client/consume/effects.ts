@@ -1,6 +1,5 @@
 import { checkCustomerId, checkValueName } from '../../core/check-names.js';
-import { AFTER_MS_OF_DATE, type DeliveryDone, NO_EFFECTS, type TimerRequest } from '../../core/consumers.js';
-import type { RingfoldError } from '../../core/errors.js';
+import { type DeliveryDone, NO_EFFECTS, type TimerRequest } from '../../core/consumers.js';
 import { LIMITS } from '../../core/limits.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { similarName } from '../../lib/text/similar-name.js';
@@ -104,13 +103,4 @@ function dateMs(at: Date | string | number, what: string): number {
   const atMs = new Date(at).getTime();
   if (Number.isNaN(atMs)) throw invalid(`${what} must be a time in milliseconds since 1970, not ${at}`);
   return atMs;
-}
-
-/** Rewords the refusal of a timer whose date a node has dropped. That refusal names a delay that the handler never set. */
-export function explainedRefusal(error: RingfoldError): RingfoldError {
-  if (!error.message.includes(`not after ${AFTER_MS_OF_DATE}`)) return error;
-  return invalid(
-    'this cluster cannot set a timer for a date yet: run `ringfold upgrade` once all its nodes have the new software',
-    error,
-  );
 }

@@ -34,7 +34,7 @@ import {
 import type { Attempt, ConsumeOptions, Consumer, EventHandler } from '../consume-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { checkRealTicks } from '../transport/fake-timers.js';
-import { checkResponse, explainedRefusal, outcomeOf } from './effects.js';
+import { checkResponse, outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
 import { eventOrTimerOf, parkedWriteError, refusalOf } from './handler-arguments.js';
 import { HandBackEvent, ParkEvent } from './handler-errors.js';
@@ -215,7 +215,7 @@ export class EventConsumer implements Consumer {
       onRefusal: (delivery, error) =>
         source.finish(
           delivery,
-          error.retryable ? this.failed(error, delivery) : this.unstorable(explainedRefusal(error), delivery),
+          error.retryable ? this.failed(error, delivery) : this.unstorable(error, delivery),
         ),
       onUnreported: (delivery, cause) => {
         const message = `the handler's result reached no node, so it may be called again: ${cause.message}`;

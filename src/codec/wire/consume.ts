@@ -13,7 +13,6 @@ import type {
   TakeRequest,
   TimerCall,
 } from '../../core/consumers.js';
-import { AFTER_MS_OF_DATE } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
@@ -27,6 +26,9 @@ import { requestEnumCoding } from './enum-coding.js';
 import { errorFromWire, errorToWire } from './error-detail.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
 import { writeRequestFromWire, writeRequestToWire } from './write.js';
+
+/** Clients of level 12 send this `after_ms` with `at_ms`. It is no delay. */
+const AFTER_MS_OF_DATE = Number.MAX_SAFE_INTEGER;
 
 type Messages = typeof ringfold.v1;
 type Message<Name extends keyof Messages> = Messages[Name] extends { prototype: infer Type } ? Type : never;
@@ -211,9 +213,7 @@ function finishRequestToWire({ deliveries, ...request }: FinishRequest): ringfol
       const done = {
         state,
         writes: writes.map(writeRequestToWire),
-        later: later.map((timer) =>
-          timer.atMs === undefined ? timer : { ...timer, afterMs: timer.afterMs || AFTER_MS_OF_DATE },
-        ),
+        later: [...later],
         cancelled: [...cancelled],
       };
       return { id, done };

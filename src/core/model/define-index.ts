@@ -1,5 +1,4 @@
 import { RingfoldError } from '../errors.js';
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
 import { amountsFingerprint, keyRowsFingerprint } from '../stream/checkpoints.js';
 import { adoptAggregate } from './adopt-definitions.js';
@@ -190,7 +189,6 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     eventTypes: eventKeys === undefined && aggregate.retain !== undefined ? new Set() : eventTypes,
     isRetainedOnly: flag(where, 'retainedOnly', fields.retainedOnly),
     fingerprint,
-    ...(amounts !== undefined && { fromLevel: FEATURE_LEVELS.indexTotals }),
     keysOf: (state, customerId) =>
       eventKeys === undefined
         ? keysFor(state, keysOfState, () => ({
@@ -283,7 +281,7 @@ function searchedKeys(
  */
 export function withKeyRows(index: Index): Index {
   const fingerprint = keyRowsFingerprint(index);
-  return { ...index, version: index.version + 1, fingerprint, fromLevel: FEATURE_LEVELS.keyRows };
+  return { ...index, version: index.version + 1, fingerprint };
 }
 
 /** Gives an index a name that callers can neither list nor search. Ringfold's own writes search it, so it is eager. */

@@ -1,7 +1,6 @@
 import { firstTextField } from '../../lib/json/first-text-field.js';
 import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
 import { RingfoldError } from '../errors.js';
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
 import { defineBuiltInIndex, withKeyRows } from '../model/define-index.js';
 import {
@@ -9,7 +8,6 @@ import {
   normalEmail,
   normalOrderId,
   normalPhone,
-  spelledEmail,
   trimmed,
   trimmedStart,
 } from '../model/normal-forms.js';
@@ -19,17 +17,14 @@ import { customer } from './customer.js';
 import { nameKeys, selectNames, writtenName } from './name-keys.js';
 import { paymentKeysOf, REFERENCING_EVENTS } from './sales/payment-references.js';
 
-function emailIndex(version: number, normalize: (text: string) => string): Index {
-  const index = defineBuiltInIndex({
-    name: 'email',
-    version,
-    of: customer,
-    normalize,
-    keys: (state) => [state.profile.email],
-    events: ['registered', 'email-changed'],
-  });
-  return { ...index, isEager: true, readsListedEventsOnly: true };
-}
+const emailIndex = defineBuiltInIndex({
+  name: 'email',
+  version: 3,
+  of: customer,
+  normalize: normalEmail,
+  keys: (state) => [state.profile.email],
+  events: ['registered', 'email-changed'],
+});
 
 const phoneIndex = defineBuiltInIndex({
   name: 'phone',
@@ -98,8 +93,7 @@ export const nameIndex: Index = {
 
 /** The built-in indexes. When an index's keys change, add a new version with a `fromLevel` beside it. */
 export const customerIndexes: readonly Index[] = [
-  emailIndex(2, spelledEmail),
-  { ...emailIndex(3, normalEmail), select: selectEmails, fromLevel: FEATURE_LEVELS.normalEmails },
+  { ...emailIndex, select: selectEmails, isEager: true, readsListedEventsOnly: true },
   { ...phoneIndex, select: selectPhones, isEager: true, readsListedEventsOnly: true },
   {
     ...tagIndex,
@@ -108,11 +102,9 @@ export const customerIndexes: readonly Index[] = [
     countedKey: withoutSpelling,
     readsListedEventsOnly: true,
   },
-  { ...orderIndex, isEager: true },
   { ...withKeyRows(orderIndex), isEager: true },
   { ...lastOrderIndex, select: selectTimes },
   nameIndex,
-  { ...paymentIndex, isEager: true },
   { ...withKeyRows(paymentIndex), isEager: true },
 ];
 

@@ -104,7 +104,7 @@ export async function searchProfiles(
   countMax: number,
   context: CallContext,
 ): Promise<HolderSearch> {
-  // Until the index's new version is complete, each spelling of an address has a key of its own.
+  // A model's own index `email` may give each spelling of an address a key of its own.
   const keys = kind === 'email' ? emailSpellings(value, spelling) : [value];
   if (keys.length === 1) return await searchKey(parts, kind, value, countMax, context);
   const searches = await Promise.all(keys.map((key) => searchKey(parts, kind, key, countMax, context)));

@@ -61,12 +61,13 @@ export class AddressOptOuts {
     await (stores ? hiddenIds.loadOrCreate(context) : hiddenIds.load(context));
     const ids = hiddenIds.of(address);
     const rules = await this.#rulesAt(ids, context);
-    for (const id of stores ? hiddenIds.toRestrict(address) : []) {
-      const kept = rules[ids.indexOf(id)]?.optOuts ?? {};
-      const events = optOuts
-        .filter(({ purpose, atMs }) => atMs > (ownField(kept, purpose) ?? Number.NEGATIVE_INFINITY))
-        .map(({ purpose, atMs }) => ({ type: 'opted-out', data: { purpose, atMs } }) as const);
-      if (events.length === 0) continue;
+    if (!stores) return handoversIn(rules);
+    const id = hiddenIds.toRestrict(address);
+    const kept = rules[ids.indexOf(id)]?.optOuts ?? {};
+    const events = optOuts
+      .filter(({ purpose, atMs }) => atMs > (ownField(kept, purpose) ?? Number.NEGATIVE_INFINITY))
+      .map(({ purpose, atMs }) => ({ type: 'opted-out', data: { purpose, atMs } }) as const);
+    if (events.length > 0) {
       await streams.append(id, restriction, { events, expected: ANY }, context);
       const purposes = new Set([...Object.keys(kept), ...optOuts.map(({ purpose }) => purpose)]);
       if (purposes.size > CUSTOMER_STATE_LIMITS.purposesMax) drops.record('withdrawals');

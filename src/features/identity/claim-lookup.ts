@@ -34,8 +34,8 @@ export class ClaimLookup {
   #claim: Promise<StoredClaim | undefined> | undefined;
   #holder: Promise<CustomerIdentity | undefined> | undefined;
 
-  constructor(hiddenIds: readonly string[], claimedAs: Identifier, reader: ClaimReader) {
-    this.claimedAs = claimedAs;
+  constructor(hiddenIds: readonly string[], { kind, value }: Identifier, reader: ClaimReader) {
+    this.claimedAs = { kind, value };
     this.hiddenIds = hiddenIds;
     this.#reader = reader;
   }

@@ -1,10 +1,9 @@
 import { createHmac, createSecretKey, type KeyObject } from 'node:crypto';
 import type { CallContext } from '../../core/customer-store.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
 import type { Identifier } from '../../core/shop/people.js';
-import { emailSpellings, unicodeEmail } from '../../lib/network/email-spellings.js';
+import { emailSpellings } from '../../lib/network/email-spellings.js';
 import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Random } from '../../ports/random.js';
 import { InnerContext, type ReadCopies, type ReservedStreams, unchanged } from '../base/reserved-streams.js';
@@ -23,8 +22,6 @@ export interface HiddenIdsEnvironment {
   readonly random: Random;
   /** Absent: the keys of the digests can be read only from their owner. */
   readonly readCopies?: ReadCopies;
-  /** Absent: all nodes have this release. */
-  readonly featureLevel?: () => number;
 }
 
 /** Names the hidden customer of an identifier by a keyed digest, so that no address is in a key or outlives a removal. */
@@ -36,10 +33,8 @@ export class HiddenIds {
   private keys: readonly KeyObject[] = [];
   private refreshAtMs = 0;
   private refreshing: Promise<void> | undefined;
-  readonly #featureLevel: () => number;
 
-  constructor(streams: ReservedStreams, { clock, random, readCopies, featureLevel }: HiddenIdsEnvironment) {
-    this.#featureLevel = featureLevel ?? (() => FEATURE_LEVELS.normalEmails);
+  constructor(streams: ReservedStreams, { clock, random, readCopies }: HiddenIdsEnvironment) {
     this.readCopies = readCopies;
     this.streams = streams;
     this.clock = clock;
@@ -86,23 +81,13 @@ export class HiddenIds {
     if (kind !== EMAIL) return this.ofExactly(kind, value);
     const spellings = spellingsOf(identifier);
     if (spellings.length === 1) return this.ofExactly(kind, value);
-    const ordered = new Set([this.claimedAs(identifier).value, ...spellings]);
+    const ordered = new Set([value, ...spellings]);
     return [...ordered].flatMap((one) => this.ofExactly(kind, one));
   }
 
-  /** Returns the identifier as a new claim stores it. An older node looks for a domain only as it was spelled. */
-  claimedAs({ kind, value, spelling }: Identifier): Identifier {
-    const keepsSpelling = spelling !== undefined && this.#hasOlderNodes && spelling === unicodeEmail(value);
-    return { kind, value: keepsSpelling ? spelling : value };
-  }
-
-  /** Returns the ids of the hidden customers that get a new restriction. An older node reads only the spelling's. */
-  toRestrict(identifier: Identifier): string[] {
-    const { kind, value } = identifier;
-    const spellings = kind === EMAIL ? spellingsOf(identifier) : [value];
-    return spellings
-      .slice(0, this.#hasOlderNodes ? undefined : 1)
-      .map((one) => this.ofExactly(kind, one)[0]!);
+  /** Returns the id of the hidden customer that gets a new restriction. Call it once the cluster has a key. */
+  toRestrict({ kind, value }: Identifier): string {
+    return this.ofExactly(kind, kind === EMAIL ? normalEmail(value) : value)[0]!;
   }
 
   /** As `of`, for one spelling. */
@@ -111,10 +96,6 @@ export class HiddenIds {
       const digest = createHmac('sha256', key).update(`${kind}\0${value}`).digest('base64url');
       return `${HIDDEN_ID_PREFIX}id/${digest.slice(0, DIGEST_LENGTH)}`;
     });
-  }
-
-  get #hasOlderNodes(): boolean {
-    return this.#featureLevel() < FEATURE_LEVELS.normalEmails;
   }
 
   /**

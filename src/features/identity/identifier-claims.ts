@@ -79,7 +79,7 @@ export class Claims {
 
   lookUp(identifier: Identifier, context: CallContext): ClaimLookup {
     const hiddenIds = this.hiddenIds.of(identifier);
-    return new ClaimLookup(hiddenIds, this.hiddenIds.claimedAs(identifier), {
+    return new ClaimLookup(hiddenIds, identifier, {
       claim: async () => this.#leading(identifier, await this.#claimsAt(hiddenIds, context)),
       holder: (staked) => this.holderOf(staked, context),
     });
@@ -102,7 +102,7 @@ export class Claims {
       read.push(states);
       restrictions.push(await states.get(restriction));
     }
-    const lookup = new ClaimLookup(hiddenIds, this.hiddenIds.claimedAs(identifier), {
+    const lookup = new ClaimLookup(hiddenIds, identifier, {
       claim: async (isFirst) =>
         this.#leading(identifier, await this.#claimsAt(hiddenIds, context, isFirst ? read : undefined)),
       holder: async (staked, isFirst) =>
@@ -278,7 +278,7 @@ export class Claims {
       ? ({ type: 'blocked', data } as const)
       : ({ type: 'unblocked', data: {} } as const);
     for (const hiddenId of isBlocked
-      ? this.hiddenIds.toRestrict(identifier)
+      ? [this.hiddenIds.toRestrict(identifier)]
       : this.hiddenIds.of(identifier)) {
       const { state } = (await this.streams.get(hiddenId, restriction, context)) ?? { state: NO_RESTRICTION };
       if (state.isBlocked !== isBlocked)
@@ -301,8 +301,8 @@ export class Claims {
     events: readonly EventOf<typeof restriction>[],
     context: CallContext,
   ): Promise<void> {
-    for (const hiddenId of this.hiddenIds.toRestrict(identifier))
-      await this.streams.append(hiddenId, restriction, { events, expected: ANY }, context);
+    const hiddenId = this.hiddenIds.toRestrict(identifier);
+    await this.streams.append(hiddenId, restriction, { events, expected: ANY }, context);
   }
 
   private all(identifier: Identifier, context: CallContext): Promise<StoredClaim[]> {

@@ -1,7 +1,7 @@
 import type { Coverage } from '../../core/customer-queries.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
-import { defineBuiltInIndex, reservedIndex } from '../../core/model/define-index.js';
+import { defineBuiltInIndex, reservedIndex, withKeyRows } from '../../core/model/define-index.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { customer } from '../../core/shop/customer.js';
 import type { Identifier } from '../../core/shop/people.js';
@@ -23,17 +23,19 @@ import type { IdentityServices } from './services.js';
 const SEPARATOR = '\t';
 
 /** Finds the customers under which an import has stored a vendor's number. */
-export const numbersIndex = reservedIndex(
-  defineBuiltInIndex({
-    name: 'numbers',
-    version: 1,
-    of: customer,
-    eventKeys(event) {
-      const imported = importedNumberOf(event);
-      return imported === undefined ? [] : [prefixOf(imported) + imported.origin];
-    },
-    events: NUMBERED_EVENTS,
-  }),
+export const numbersIndex = withKeyRows(
+  reservedIndex(
+    defineBuiltInIndex({
+      name: 'numbers',
+      version: 1,
+      of: customer,
+      eventKeys(event) {
+        const imported = importedNumberOf(event);
+        return imported === undefined ? [] : [prefixOf(imported) + imported.origin];
+      },
+      events: NUMBERED_EVENTS,
+    }),
+  ),
 );
 
 export interface NumberedCustomer extends ImportedNumber {

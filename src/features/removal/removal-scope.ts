@@ -32,7 +32,7 @@ export async function recordScope(
   const foreign = others.flatMap(({ identifiers }) => identifiers);
   const ids = names
     .filter((name) => !foreign.some((one) => isSameIdentifier(one, name)))
-    .flatMap((name) => hiddenIds.toRestrict(name));
+    .map((name) => hiddenIds.toRestrict(name));
   const partnerIds = others.map((one) => hiddenIdOf(one.customerId));
   while (ids.length > 0) {
     const data = { atMs, nameIds: ids.splice(0, IDS_PER_EVENT), partnerIds: partnerIds.splice(0) };

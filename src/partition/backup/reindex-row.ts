@@ -64,8 +64,8 @@ export function contentOfRow({ kind, value }: BackupRow): Uint8Array {
   return reindexTombstone(withoutCounts(value), 1, () => undefined);
 }
 
-/** Returns a tombstone without its record of what projections have counted. */
-export function withoutCounts(value: Uint8Array): Uint8Array {
+/** Returns a tombstone without its record of what projections have counted, which a restore below level 12 dropped. */
+function withoutCounts(value: Uint8Array): Uint8Array {
   const { counted, ...rest } = decodeTombstone(value);
   return counted === undefined ? value : encodeTombstone(rest);
 }

@@ -41,7 +41,6 @@ export interface ConsumerEnvironment {
   model: Model;
   digest: Digest;
   readAhead: ReadAhead;
-  featureLevel: () => number;
 }
 
 /** What the consumers of one partition share. */

@@ -2,7 +2,6 @@ import { accepts } from '../../core/consumer-filter.js';
 import type { Delivery, DeliveryDone, DeliveryFailed, RefusalMode } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { type ConsumedStream, isNotice } from '../../core/stream/consumer-stream-state.js';
 import { type Cause, causeOfEvent, causeOfTimer, withoutRedacted } from './causes.js';
 import type { ConsumerContext } from './consumer-context.js';
@@ -307,14 +306,12 @@ export class Dispatcher {
   ): ConsumedStream {
     const { progress } = this.parts;
     const { scope, consumer, environment } = this.context;
-    const namesCauses = environment.featureLevel() >= FEATURE_LEVELS.eventCauses;
-    const cause = namesCauses ? causeBefore(item, delivery) : undefined;
+    const cause = causeBefore(item, delivery);
     const { writes: unchecked, timers } = effectsOf(outcome, {
       consumer: consumer.name,
       customerId: name.customerId,
       key: delivery.key,
       chain: chainBefore(item, delivery),
-      namesCauses,
       cause: cause && withoutRedacted(cause, scope, name),
       digest: environment.digest,
       nowMs: scope.clock.nowMs(),

@@ -16,8 +16,6 @@ export interface EffectsContext {
   readonly key: string;
   /** The consumers whose writes caused the delivered event. */
   readonly chain: readonly string[];
-  /** False below the feature level, where `causedBy` is a field like any other. */
-  readonly namesCauses: boolean;
   readonly cause: Cause | undefined;
   readonly digest: (bytes: Uint8Array) => Uint8Array;
   readonly nowMs: number;
@@ -96,7 +94,7 @@ export function effectsOf(
 
 /** Adds the chain and the cause to each event. They replace a handler's own, which may be copies from another event. */
 function stampedWrites(writes: readonly WriteRequest[], context: EffectsContext): WriteRequest[] {
-  const { consumer, customerId, chain, namesCauses, cause } = context;
+  const { consumer, customerId, chain, cause } = context;
   const stamped: WriteRequest[] = [];
   let sizeBytes = 0;
   for (const write of writes) {
@@ -108,7 +106,7 @@ function stampedWrites(writes: readonly WriteRequest[], context: EffectsContext)
       const metadata = {
         ...known,
         [CHAIN_FIELD]: [...chain, consumer],
-        ...(namesCauses && { causedBy }),
+        causedBy,
         ...(!('correlationId' in known) && { correlationId }),
       };
       return { ...event, metadata: utf8Bytes(JSON.stringify(metadata)) };
@@ -157,7 +155,6 @@ function checkSizes({ state, writes, later }: Pick<DeliveryDone, 'state' | 'writ
 
 function checkTime({ name, afterMs, atMs }: TimerRequest, nowMs: number): void {
   const refusal = (reason: string) => new RingfoldError('INVALID_ARGUMENT', `the timer '${name}' ${reason}`);
-  // Clients recognize `AFTER_MS_OF_DATE` by the end of this message.
   if (!(Number.isSafeInteger(afterMs) && afterMs >= 0 && afterMs <= LIMITS.valueTtlMsMax))
     throw refusal(`must come after 0 to ${LIMITS.valueTtlMsMax} ms, not after ${afterMs}`);
   if (atMs === undefined) return;

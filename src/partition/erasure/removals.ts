@@ -1,5 +1,4 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import type { Projection } from '../../core/model/view-types.js';
@@ -17,7 +16,6 @@ import type { TotalsCatchUp } from './totals-catch-up.js';
 
 export interface RemovalEnvironment {
   model: Model;
-  featureLevel: () => number;
 }
 
 /**
@@ -38,8 +36,7 @@ export class Removals {
   /** Returns the complete entry if no projection counts the removed streams. Otherwise the removal needs `run`. */
   withoutTotals(entry: RemoveEntry): RemoveEntry | undefined {
     const isCounted = this.#projectionsOf(entry).length + this.#recordsOf(entry).length > 0;
-    if (isCounted) return undefined;
-    return this.#recordsCounts ? { ...entry, counted: [] } : entry;
+    return isCounted ? undefined : { ...entry, counted: [] };
   }
 
   /** @throws NOT_OWNER, UNAVAILABLE, and what `propose` throws; but never because of a projection */
@@ -53,7 +50,6 @@ export class Removals {
     const before = await customerOf(scope, entry);
     const projections = this.#projectionsOf(entry).filter((one) => headOf(before, one.aggregateType));
     const caughtUp = await this.#catchUp.reach(scope, projections, scope.appliedIndex, deadlineMs);
-    if (!this.#recordsCounts) return await propose(entry);
     return await scope.countFence.remove(scope, entry.customerId, async (isStill) => {
       if (!isStill) return await propose(entry);
       const customer = await customerOf(scope, entry);
@@ -75,10 +71,6 @@ export class Removals {
       }
       return await propose({ ...entry, counted });
     });
-  }
-
-  get #recordsCounts(): boolean {
-    return this.#environment.featureLevel() >= FEATURE_LEVELS.returningEvents;
   }
 
   #projectionsOf(entry: RemoveEntry): Projection[] {

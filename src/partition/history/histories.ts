@@ -16,7 +16,6 @@ import type {
   RestoreResult,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import type { Digest } from '../../ports/digest.js';
@@ -35,7 +34,6 @@ import { snapshotHistories } from './snapshot-history.js';
 interface HistoriesEnvironment {
   model: Model;
   digest: Digest;
-  featureLevel: () => number;
 }
 
 /** Exports and restores the stored data of a partition's customers, unchanged. */
@@ -86,8 +84,7 @@ export class Histories {
     copy.checkServing();
     if (!copy.keys.has(history.customerHash)) throw movedOn();
     checkGuard(history, history.customerHash, copy);
-    const keepsTimes = this.environment.featureLevel() >= FEATURE_LEVELS.returningEvents;
-    const options = { copy, digest, context, stampedAtMs: copy.clock.nowMs(), keepsTimes };
+    const options = { copy, digest, context, stampedAtMs: copy.clock.nowMs() };
     if (history.events.some(({ stateBefore }) => stateBefore !== undefined))
       await restoreStatesBefore(history, options);
     const scope = new PartitionScope(copy);

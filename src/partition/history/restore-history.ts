@@ -34,8 +34,6 @@ export interface RestoreOptions {
   digest: Digest;
   context: CallContext;
   stampedAtMs: number;
-  /** See `RestoredCommit.keepsTime`. */
-  keepsTimes: boolean;
 }
 
 /**
@@ -75,8 +73,7 @@ export async function restoreHistory(
     // `knownAppends` makes the entry write that tombstone.
     entries.push(removals.length === 0 ? { ...entry, knownAppends: [] } : entry);
   }
-  for (const commit of commitsOf(history))
-    entries.push(entryOf({ ...commit, keepsTime: options.keepsTimes }));
+  for (const commit of commitsOf(history)) entries.push(entryOf({ ...commit, keepsTime: true }));
   for (const appends of batchesOf(knownAppends, REMOVED_APPENDS_PER_ENTRY))
     entries.push({ ...entryOf(), knownAppends: appends });
 

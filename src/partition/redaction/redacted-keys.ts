@@ -7,6 +7,7 @@ import { parsedEvent } from '../../core/model/folded-event.js';
 import { encodeIndexKey } from '../../core/model/index-keys.js';
 import { isSameJson } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
+import { LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
 import { isOutgoing } from '../../core/model/rollout.js';
 import type { Index, IndexKey } from '../../core/model/view-types.js';
@@ -36,13 +37,13 @@ interface RedactedStream {
  */
 export async function redactedKeys(
   scope: PartitionScope,
-  { model, viewVersions: { leftOutKeys } }: ViewEnvironment,
+  { model }: ViewEnvironment,
   records: readonly CheckpointRecord[],
   stream: RedactedStream,
   redaction: Redaction,
 ): Promise<RedactEntry['indexes']> {
   const keysBy = (folding: Model, some: readonly CheckpointRecord[]) =>
-    keysUnder(scope, { model: folding, leftOutKeys }, some, stream, redaction);
+    keysUnder(scope, folding, some, stream, redaction);
   // In a rollout, the previous model gives the keys of its indexes, unless the stream has events of the second step.
   const { previous } = model;
   const done = previous === undefined ? [] : await keysBy(previous, records).catch(noneIfOutdated);
@@ -57,7 +58,7 @@ function noneIfOutdated(thrown: unknown): RedactEntry['indexes'] {
 
 async function keysUnder(
   scope: PartitionScope,
-  { model, leftOutKeys }: { model: Model; leftOutKeys: Uint8Array[] },
+  model: Model,
   records: readonly CheckpointRecord[],
   { address, head }: RedactedStream,
   redaction: Redaction,
@@ -87,14 +88,12 @@ async function keysUnder(
   let unchanged: readonly Index[] = [];
   for await (const { events } of read({ fromRevision: redaction.revision, toRevision: redaction.revision }))
     for (const event of events)
-      unchanged = indexes.filter((index) =>
-        keepsKeyRows({ aggregate, leftOutKeys }, index, event, redaction),
-      );
+      unchanged = indexes.filter((index) => keepsKeyRows(aggregate, index, event, redaction));
   const changing = indexes.filter((index) => !unchanged.includes(index));
-  const before = new KeyFold(aggregate, changing, start, leftOutKeys);
-  const after = new KeyFold(aggregate, changing, start, leftOutKeys);
+  const before = new KeyFold(aggregate, changing, start);
+  const after = new KeyFold(aggregate, changing, start);
   const builtInPart = aggregate.hooks?.builtInPart;
-  const builtIn = builtInPart && new KeyFold(builtInPart, [], start, leftOutKeys);
+  const builtIn = builtInPart && new KeyFold(builtInPart, [], start);
   for await (const { events } of read()) {
     for (const event of events) {
       if (scope.slice.isOver) await scope.nextSlice();
@@ -108,8 +107,7 @@ async function keysUnder(
   const keysIn = (checkpoint: number, index: Index): Uint8Array[] => {
     const [old, next] = [before.eventKeys.get(index), after.eventKeys.get(index)];
     const { state } = after.hasFailed && !index.needsExtension ? (builtIn ?? after) : after;
-    if (old === undefined || next === undefined)
-      return keysOr(leftOutKeys, () => index.keysOf(state(), customerId));
+    if (old === undefined || next === undefined) return keysOrMark(() => index.keysOf(state(), customerId));
     const row = scope.get(scope.keys.ofCheckpoint('customerKeys', checkpoint, customerPart(customerId)));
     const isOfTruncated = (key: Uint8Array) => !old.has(latin1Text(key)) && !next.has(latin1Text(key));
     const kept = row === undefined ? [] : decodeCustomerKeys(row).filter(isOfTruncated);
@@ -128,14 +126,14 @@ async function keysUnder(
 
 /** Key rows depend on their own event alone, so they stay if the redacted event gives the same keys as before. */
 function keepsKeyRows(
-  { aggregate, leftOutKeys }: { aggregate: Aggregate; leftOutKeys: Uint8Array[] },
+  aggregate: Aggregate,
   index: Index,
   event: RecordedEvent,
   redaction: Redaction,
 ): boolean {
   if (!hasKeyRows(index)) return false;
   const textsOf = (stored: RecordedEvent) =>
-    eventKeysOf(aggregate, index, stored, () => aggregate.initial, leftOutKeys).map(latin1Text);
+    eventKeysOf(aggregate, index, stored, () => aggregate.initial).map(latin1Text);
   return isSameJson(textsOf(event), textsOf(redactedEvent(event, event, [redaction])));
 }
 
@@ -144,11 +142,10 @@ function eventKeysOf(
   { eventTypes, keysOfEvent }: Index,
   stored: RecordedEvent,
   state: () => unknown,
-  leftOutKeys: Uint8Array[],
 ): Uint8Array[] {
   if (eventTypes.size > 0 && !eventTypes.has(stored.type)) return [];
   const event = { ...parsedEvent(stored), isImported: stored.isImported };
-  return keysOr(leftOutKeys, () => keysOfEvent!(projectedEvent(aggregate, event, state)));
+  return keysOrMark(() => keysOfEvent!(projectedEvent(aggregate, event, state)));
 }
 
 function keysOnlyIn(
@@ -163,17 +160,10 @@ class KeyFold {
   /** For each index that takes its keys from events: its keys by their text, the oldest first. */
   readonly eventKeys = new Map<Index, Map<string, Uint8Array>>();
   private readonly aggregate: Aggregate;
-  readonly #leftOutKeys: Uint8Array[];
   private current: unknown;
   private failure: RingfoldError | undefined;
 
-  constructor(
-    aggregate: Aggregate,
-    indexes: readonly Index[],
-    start: () => unknown,
-    leftOutKeys: Uint8Array[],
-  ) {
-    this.#leftOutKeys = leftOutKeys;
+  constructor(aggregate: Aggregate, indexes: readonly Index[], start: () => unknown) {
     this.aggregate = aggregate;
     this.advance(start);
     for (const index of indexes) if (index.keysOfEvent !== undefined) this.eventKeys.set(index, new Map());
@@ -193,7 +183,7 @@ class KeyFold {
     const event = parsedEvent(stored);
     this.advance(() => this.aggregate.fold(this.state(), event));
     for (const [index, keys] of this.eventKeys)
-      for (const key of eventKeysOf(this.aggregate, index, stored, this.state, this.#leftOutKeys))
+      for (const key of eventKeysOf(this.aggregate, index, stored, this.state))
         keys.set(latin1Text(key), key);
   }
 
@@ -206,13 +196,13 @@ class KeyFold {
   }
 }
 
-/** As in the index itself, a function that fails gives only `leftOutKeys`. */
-function keysOr(leftOutKeys: Uint8Array[], keysOf: () => readonly IndexKey[]): Uint8Array[] {
+/** As in the index itself, a function that fails gives only the mark of a left-out customer. */
+function keysOrMark(keysOf: () => readonly IndexKey[]): Uint8Array[] {
   try {
     return keysOf().map(encodeIndexKey);
   } catch (thrown) {
     foldFailure(thrown);
-    return leftOutKeys;
+    return [LEFT_OUT_KEY];
   }
 }
 

@@ -9,7 +9,6 @@
 import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-restore.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import type { RestorationStep } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
@@ -25,14 +24,12 @@ export class PartitionRestore {
   private readonly copy: PartitionCopy;
   private readonly model: Model;
   private readonly checkpoints: RestoredCheckpoints;
-  readonly #keepsCounts: () => boolean;
 
   /** Takes the copy instead of a scope, because the steps of a restore end every scope. */
-  constructor(copy: PartitionCopy, model: Model, featureLevel: () => number) {
+  constructor(copy: PartitionCopy, model: Model) {
     this.copy = copy;
     this.model = model;
-    this.#keepsCounts = () => featureLevel() >= FEATURE_LEVELS.returningEvents;
-    this.checkpoints = new RestoredCheckpoints(copy, model, this.#keepsCounts);
+    this.checkpoints = new RestoredCheckpoints(copy, model);
   }
 
   /** @throws INVALID_ARGUMENT, NOT_OWNER, UNAVAILABLE, STORAGE_DAMAGED, and the errors of `PartitionLog.propose` */
@@ -78,7 +75,6 @@ export class PartitionRestore {
           model,
           restoredAtIndex,
           sourceIndexBase: step.sourceIndexBase,
-          dropsCounts: !this.#keepsCounts(),
         };
         return await propose({ kind: 'rows', rows: restoredRows(step.rows, options) });
       }

@@ -38,11 +38,8 @@ export class RestoredCheckpoints {
   private readonly model: Model;
   /** Runs one step at a time, because each reads what the earlier ones have written. */
   private readonly lock = new Semaphore(1);
-  readonly #keepsCounts: () => boolean;
 
-  /** @param keepsCounts whether restored tombstones say what the projections have counted */
-  constructor(copy: PartitionCopy, model: Model, keepsCounts: () => boolean) {
-    this.#keepsCounts = keepsCounts;
+  constructor(copy: PartitionCopy, model: Model) {
     this.copy = copy;
     this.model = model;
   }
@@ -82,9 +79,7 @@ export class RestoredCheckpoints {
     const added = wanted.filter((one) => !known.some((record) => isSame(one, record)));
     for (const group of Map.groupBy(added, ({ cursor }) => latin1Text(cursor)).values())
       await propose({
-        keepers: group.map((one) =>
-          changeOf(one, hasSharedTotals(one) && this.#keepsCounts() ? { isRestored: true } : {}),
-        ),
+        keepers: group.map((one) => changeOf(one, hasSharedTotals(one) ? { isRestored: true } : {})),
         cursor: group[0]!.cursor,
         dropped: [],
       });

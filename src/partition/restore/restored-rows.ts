@@ -21,7 +21,7 @@ import type { RestoredRow } from '../../core/stream/log-entry.js';
 import { type RemovedStream, removedValueVersion, UNKNOWN_TYPE } from '../../core/stream/records.js';
 import { NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type BackupRow, type BackupRowKind, storeKeyOf, unpackRows } from '../backup/backup-rows.js';
-import { reindexRow, withoutCounts } from '../backup/reindex-row.js';
+import { reindexRow } from '../backup/reindex-row.js';
 import {
   type CustomerAddress,
   customerAddress,
@@ -36,8 +36,6 @@ export interface RestoredRowsOptions {
   model: Model;
   restoredAtIndex: number;
   sourceIndexBase: number;
-  /** An older replica would drop the counts in a tombstone when it rewrites the row. */
-  dropsCounts?: boolean;
 }
 
 /** Rows in one step of a restore. Past this limit, the step is refused. */
@@ -109,11 +107,10 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
   }
 
   add(row: BackupRow): void {
-    const { keys, restoredAtIndex, sourceIndexBase, dropsCounts } = this.options;
+    const { keys, restoredAtIndex, sourceIndexBase } = this.options;
     check(keys.has(row.hash), 'a row belongs to another partition');
     const key = storeKeyOf(row, keys);
-    const reindexed = reindexRow(row, restoredAtIndex, sourceIndexBase);
-    const value = dropsCounts && row.kind === 'tombstone' ? withoutCounts(reindexed) : reindexed;
+    const value = reindexRow(row, restoredAtIndex, sourceIndexBase);
     this[row.kind](key, value);
     this.rows.push({ key, value });
   }

@@ -1,7 +1,7 @@
 import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import { LIMITS } from '../../core/limits.js';
 import { encodeIndexKey } from '../../core/model/index-keys.js';
-import { encodeKey } from '../../core/model/ordered-key.js';
+import { encodeKey, LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import type { Index, ProjectedEvent } from '../../core/model/view-types.js';
 import { hasKeyRows } from '../../core/stream/checkpoints.js';
 import type { CustomerKeysChange } from '../../core/stream/log-entry.js';
@@ -41,9 +41,9 @@ export class StateKeys {
     this.set(customerId, this.definition.keysOf(state, customerId).map(encodeIndexKey));
   }
 
-  /** Replaces the customer's keys by `marks`. */
-  leaveOut(customerId: string, marks: readonly Uint8Array[]): void {
-    this.set(customerId, marks);
+  /** Replaces the customer's keys by the mark that no search returns. */
+  leaveOut(customerId: string): void {
+    this.set(customerId, [LEFT_OUT_KEY]);
   }
 
   /**
@@ -98,9 +98,9 @@ export class EventKeys {
     this.#add(event.customerId, keys);
   }
 
-  /** Adds `marks` in place of an event's keys. */
-  leaveOut(customerId: string, marks: readonly Uint8Array[]): void {
-    if (marks.length > 0) this.#add(customerId, marks);
+  /** Adds the mark of a left-out customer in place of an event's keys. */
+  leaveOut(customerId: string): void {
+    this.#add(customerId, [LEFT_OUT_KEY]);
   }
 
   #add(customerId: string, keys: readonly Uint8Array[]): void {

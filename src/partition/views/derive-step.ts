@@ -406,14 +406,11 @@ export class DeriveStep {
   }
 
   #leaveOut(definition: Derived, keys: StateKeys | EventKeys, customerId: string, thrown: unknown): void {
-    const { viewProblems, viewVersions } = this.context.environment;
+    const { environment, scope } = this.context;
     this.#checkDecided(definition, thrown);
     const error = modelFailure(thrown);
-    const { leftOutKeys } = viewVersions;
-    const view = this.listed(definition);
-    if (leftOutKeys.length === 0) viewProblems.recordFailure(view, error);
-    else viewProblems.recordLeftOut(view, customerId, error, this.context.scope.appliedIndex);
-    keys.leaveOut(customerId, leftOutKeys);
+    environment.viewProblems.recordLeftOut(this.listed(definition), customerId, error, scope.appliedIndex);
+    keys.leaveOut(customerId);
   }
 
   /** A view whose call is postponed waits for it. It counts as slow, so that the other views go on without it. */
@@ -493,11 +490,10 @@ export function definitionOf(view: Derived): CheckpointDefinition {
 export function noChangeOf(
   view: Derived,
   record: CheckpointRecord | undefined,
-  { scope, environment }: DeriveContext,
+  { scope }: DeriveContext,
 ): CheckpointChange {
   const change = { ...definitionOf(view), counter: record?.counter ?? 0, customers: [], totals: [] };
-  const beginsPool =
-    record === undefined && hasSharedTotals(change) && environment.viewVersions.recordsFirstRanges;
+  const beginsPool = record === undefined && hasSharedTotals(change);
   return beginsPool ? { ...change, firstRange: scope.range } : change;
 }
 

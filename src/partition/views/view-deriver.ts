@@ -20,7 +20,6 @@ import { whyChanged } from './changed-amounts.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
 import { ExpiredSweep } from './expired-sweep.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
-import { whyNotRebuilt } from './replaced-totals.js';
 import { compactedTotals, type KeyLifetime } from './stale-rows.js';
 import type { Stop } from './stop.js';
 import { TruncatedBuilds } from './truncated-builds.js';
@@ -375,11 +374,7 @@ export class Deriver implements EagerViews {
   }
 
   #stopOf(view: Derived): RingfoldError | undefined {
-    return (
-      this.#stops.failureOf(view) ??
-      whyNotRebuilt(this.scope, view, this.environment.viewVersions) ??
-      whyChanged(this.scope, this.definitionOf(view))
-    );
+    return this.#stops.failureOf(view) ?? whyChanged(this.scope, this.definitionOf(view));
   }
 
   #reviewStops(): Promise<void> {

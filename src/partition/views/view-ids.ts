@@ -6,10 +6,6 @@ export function isEarlierVersion(id: string, { kind, name, version }: ViewName):
   return id.startsWith(`${kind}/${name}/`) && versionIn(id) < version;
 }
 
-export function isLaterVersion(id: string, { kind, name, version }: ViewName): boolean {
-  return id.startsWith(`${kind}/${name}/`) && versionIn(id) > version;
-}
-
 export function isViewId(id: string): boolean {
   return id.startsWith('index/') || id.startsWith('projection/');
 }

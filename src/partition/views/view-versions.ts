@@ -7,15 +7,26 @@
  * An author's earlier version keeps its rows until then too, because the new one may stop in another partition.
  */
 import { RingfoldError } from '../../core/errors.js';
-import { checkFeatureLevel, FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
+import { checkFeatureLevel } from '../../core/feature-levels.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
-import { LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import { viewsOf } from '../../core/model/rollout.js';
 import type { Index, Projection } from '../../core/model/view-types.js';
+import type { ViewName } from '../../core/view-builds.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 
 type View = Index | Projection;
+
+/**
+ * The old versions that the previous release still defines beside their successors. Its nodes expect them in each report
+ * of builds, and ask for them for a moment after a start. Replace this list after each release.
+ */
+export const FORMER_VERSIONS: readonly ViewName[] = Object.entries({
+  email: 2,
+  order: 2,
+  payment: 1,
+  $numbers: 1,
+}).map(([name, version]) => ({ kind: 'index', name, version: BUILT_IN_STATE_VERSIONS_FROM + version }));
 
 /** Which versions of its model's views a node keeps. */
 export class ViewVersions {
@@ -52,15 +63,6 @@ export class ViewVersions {
   get awaited(): View[] {
     const own = [...this.#replacing].flatMap(([view, isComplete]) => (isComplete ? [] : view));
     return [...this.outgoing.map(([, successor]) => successor), ...own];
-  }
-
-  /** The keys of a customer or an event that an index leaves out. An older node would return the mark in searches. */
-  get leftOutKeys(): Uint8Array[] {
-    return this.#featureLevel() >= FEATURE_LEVELS.leftOutKeys ? [LEFT_OUT_KEY] : [];
-  }
-
-  get recordsFirstRanges(): boolean {
-    return this.#featureLevel() >= FEATURE_LEVELS.totalPools;
   }
 
   /** Whether the stored rows of the view's earlier versions may go. If not, the view is awaited from now on. */
@@ -116,7 +118,7 @@ export class ViewVersions {
 }
 
 /** Tells the asking node to turn to the view's new version. */
-export function replaced({ kind, name }: View): RingfoldError {
+export function replaced({ kind, name }: ViewName): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
     `${kind} '${name}' has just been replaced by a new version; try again`,

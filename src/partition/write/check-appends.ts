@@ -12,7 +12,6 @@ import { isTruncatedAt } from '../../core/stream/records.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { CustomerWrites } from './customer-writes.js';
-import { needsUpgrade } from './rule-checked-writes.js';
 import { IncomingWrite, meetsStages } from './write-for-stages.js';
 
 /** The failures that concern one append. Any other failure ends the whole call. */
@@ -72,7 +71,6 @@ export async function checkAppends(
     if ('answer' in one)
       return { status: isRemoved(firstRevisionIn(one.answer)) ? 'removed' : 'stored', answer: one.answer };
     const ruleError = ruleErrors?.get(one.entry);
-    if (ruleError !== undefined && needsUpgrade(ruleError)) return { status: 'refused', error: ruleError };
     return { status: 'new', hasRules: ruleErrors?.has(one.entry) ?? false, ruleError };
   });
   const ruleReads = writes.rules?.readTypesOf(aggregateType) ?? [];

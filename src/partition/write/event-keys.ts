@@ -82,7 +82,6 @@ export class EventKeyWriter {
     return keys ?? NO_KEYS;
   }
 
-  /** An index has no checkpoint below its feature level, so an older node never gets an entry with keys. */
   #storedIndexesOf(aggregateType: string): readonly StoredIndex[] | undefined {
     const checkpoints = this.#copy.checkpoints.latest();
     return this.#stored.getOrInsertComputed(checkpoints, this.#storedIn).get(aggregateType);

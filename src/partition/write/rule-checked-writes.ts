@@ -1,7 +1,6 @@
 import type { Gate } from '../../core/access/authentication-gate.js';
 import type { CallContext, ExpectedRevision, GetResult, StreamGuard } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { isRuleError, withoutRuleReason } from '../../core/model/rule-errors.js';
 import { type NewEvent, type Rules, rulesOf } from '../../core/model/rules.js';
@@ -11,7 +10,6 @@ import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
 import { latin1Text, NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
-import type { Catalog } from '../../ports/engine.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { guardFailure } from '../erasure/check-removal-guard.js';
 import type { PartitionCopy } from '../partition-copy.js';
@@ -38,7 +36,6 @@ const NO_STREAM: ExpectedRevision = { kind: 'no_stream' };
 export interface RuleEnvironment {
   model: Model;
   gate: Pick<Gate, 'callerOf'>;
-  catalog: Pick<Catalog, 'requireLevel'>;
 }
 
 /** By aggregate type: each state that an entry's rules need, or why they cannot have it. */
@@ -199,17 +196,11 @@ export class RuleCheckedWrites {
       if (states.has(aggregateType)) continue;
       const request = { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' } as const;
       try {
-        if (readTypes.includes(aggregateType))
-          await this.#environment.catalog.requireLevel(
-            FEATURE_LEVELS.ruleReads,
-            'run a rule that reads other aggregates',
-          );
         states.set(aggregateType, await this.#reads.get(request, hash, { trace, deadlineMs }));
       } catch (thrown) {
         const error = RingfoldError.from(thrown);
         // Keep the model's error for later, because the write may be a retry, which needs no state.
-        if (error.code !== 'FOLD_FAILED' && error.code !== 'MODEL_OUTDATED' && !needsUpgrade(error))
-          throw thrown;
+        if (error.code !== 'FOLD_FAILED' && error.code !== 'MODEL_OUTDATED') throw thrown;
         states.set(aggregateType, error);
       }
     }
@@ -306,11 +297,6 @@ function eventsOf({ customerId }: AppendEntry, { firstRevision, commit }: NewCom
       recordedAtMs: commit.recordedAtMs,
     }),
   }));
-}
-
-/** Whether the error says that the cluster's feature level is too low. */
-export function needsUpgrade({ code, details }: RingfoldError): boolean {
-  return code === 'INVALID_ARGUMENT' && details.neededFeatureLevel !== undefined;
 }
 
 function failureOf(work: () => void): RingfoldError | undefined {

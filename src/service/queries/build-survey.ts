@@ -11,6 +11,7 @@ import {
   type NodeBuild,
   type NodeBuilds,
   progressText,
+  type ViewName,
 } from '../../core/view-builds.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
@@ -19,7 +20,7 @@ import type { JobRunner } from '../../partition/jobs.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Derived } from '../../partition/views/derive-step.js';
 import { beingBuilt, type PartitionBuild } from '../../partition/views/view-progress.js';
-import type { ViewVersions } from '../../partition/views/view-versions.js';
+import { FORMER_VERSIONS, type ViewVersions } from '../../partition/views/view-versions.js';
 import { type Clock, sleep, within } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 
@@ -75,15 +76,15 @@ export class BuildSurvey {
       const parts = job.builds(views)?.map((build): Part => ({ ...build, ...more }));
       return parts === undefined ? [] : { range: { start, end }, parts };
     });
+    const needs = (view: Derived) =>
+      view.kind === 'index' && this.#neededNames.has(view.name) && !viewVersions.isInWaiting(view);
+    const sums = views.map((view, at) =>
+      // A retired view stays listed, or nodes that still need it would take it for missing from this model.
+      this.#sum(view, needs(view), viewVersions.isRetired(view) ? [] : led.map(({ parts }) => parts[at]!)),
+    );
     return {
       ranges: led.map(({ range }) => range),
-      views: views.map((view, at) =>
-        this.#sum(
-          view,
-          // A retired view stays listed, or nodes that still need it would take it for missing from this model.
-          viewVersions.isRetired(view) ? [] : led.map(({ parts }) => parts[at]!),
-        ),
-      ),
+      views: [...sums, ...FORMER_VERSIONS.map((view) => this.#sum(view, false, []))],
     };
   }
 
@@ -137,8 +138,7 @@ export class BuildSurvey {
     return [this.here(), ...answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []))];
   }
 
-  #sum(view: Derived, parts: readonly Part[]): NodeBuild {
-    const { kind, name, version } = view;
+  #sum({ kind, name, version }: ViewName, isNeeded: boolean, parts: readonly Part[]): NodeBuild {
     const sum = (some: readonly Part[], of: (part: Part) => number) =>
       some.reduce((all, part) => all + of(part), 0);
     const building = parts.filter(({ state }) => state === 'building');
@@ -148,8 +148,7 @@ export class BuildSurvey {
       kind,
       name,
       version,
-      isNeeded:
-        kind === 'index' && this.#neededNames.has(name) && !this.#options.viewVersions.isInWaiting(view),
+      isNeeded,
       countedHashes: Math.floor(sum(parts, ({ share, hashes }) => share * hashes)),
       isBuilding: building.length > 0,
       isCatchingUp:

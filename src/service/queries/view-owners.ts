@@ -14,11 +14,13 @@ import { RingfoldError } from '../../core/errors.js';
 import { addSums, type KeyPage, type KeyRow, mergePages, type RunMatches } from '../../core/key-pages.js';
 import type { Model } from '../../core/model/model.js';
 import type { Index } from '../../core/model/view-types.js';
+import { keyOfView } from '../../core/view-builds.js';
 import { andThen, areReady } from '../../lib/async/reply.js';
 import { startEach } from '../../lib/async/start-each.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
+import { FORMER_VERSIONS, replaced } from '../../partition/views/view-versions.js';
 import type { KeySearch, RunKey, ViewQuery, ViewsJob } from '../../partition/views/views-job.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
@@ -192,6 +194,8 @@ export class ViewOwners {
   #definitionOf(id: string): Derived {
     const definition = this.#definitions.get(id);
     if (definition !== undefined) return definition;
+    const former = FORMER_VERSIONS.find((view) => keyOfView(view) === id);
+    if (former !== undefined) throw replaced(former);
     const message = `the node's model has no ${id.replaceAll('/', ' ')}: start it with the newest model file`;
     throw new RingfoldError('MODEL_OUTDATED', message, { details: { definition: id } });
   }

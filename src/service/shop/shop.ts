@@ -73,7 +73,6 @@ export class Shop implements NodeFeatures {
       calls: featureCalls(() => host.ownCalls),
       readCustomer: (wanted, context) => host.readCustomer(wanted, context),
       readCopies,
-      featureLevel: () => engine.catalog.featureLevel,
       isStoreRemote: () => engine.storage.remote !== undefined,
       model,
       clock,

@@ -6,7 +6,6 @@ import type { Projection } from '../../../src/core/model/view-types.js';
 import { dropCheckpoints } from '../../../src/partition/write/save-checkpoints.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
-import { storeAtPreviousLevel } from '../../support/previous-level.js';
 import { anAppend, anEvent } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
 import { totalsAt } from '../../support/wishlist-models.js';
@@ -40,8 +39,8 @@ async function restart(...views: Projection[]): Promise<void> {
   await start(...views);
 }
 
-async function countAndSplit(view: Projection, first = new MemoryStore()): Promise<void> {
-  store = first;
+async function countAndSplit(view: Projection): Promise<void> {
+  store = new MemoryStore();
   await start(view);
   for (const id of CUSTOMERS)
     await node.store.append(anAppend(id, [anEvent('tagged', { tag: 'a' })]), anyCall);
@@ -82,38 +81,5 @@ test.each([0, 1])('abandoned totals fail until the other half than %i has droppe
   await restart();
   await dropIn(1 - half);
   await restart(view);
-  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
-});
-
-test.each([0, 1])('before the upgrade, half %i of a split does not rebuild replaced totals', async (half) => {
-  await countAndSplit(count(1), await storeAtPreviousLevel(1));
-  await restart(count(1), count(2));
-  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
-  await dropIn(half);
-
-  await restart(count(1));
-  await expect(totalsAt(node, 'count')).rejects.toMatchObject(REFUSED);
-  expect((await node.admin.describeNode(anyCall)).derived).toMatchObject([{ stoppedBy: REFUSED.message }]);
-  await restart();
-  await dropIn(1 - half);
-  await restart(count(1));
-  await node.admin.upgrade({ checkOnly: false }, anyCall);
-  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
-});
-
-test('totals from before and after the upgrade add up when their partitions are split', async () => {
-  store = await storeAtPreviousLevel(2);
-  await start(count(1));
-  for (const id of CUSTOMERS)
-    await node.store.append(anAppend(id, [anEvent('tagged', { tag: 'a' })]), anyCall);
-  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
-  await node.admin.upgrade({ checkOnly: false }, anyCall);
-  // A recovery drops the views of a damaged partition in the same way.
-  await dropIn(1);
-  expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
-  for (const [partition, { start }] of node.record!.partitions.entries()) {
-    await node.admin.splitPartition({ partition, atHash: start + 2 ** 30 });
-    await waitUntil(() => node.record!.splits.length === 0, 'the split is done');
-  }
   expect(await totalsAt(node, 'count')).toEqual({ all: 2 });
 });

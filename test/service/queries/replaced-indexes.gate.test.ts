@@ -2,7 +2,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
-import { LIMITS } from '../../../src/core/limits.js';
 import { defineBuiltInIndex } from '../../../src/core/model/define-index.js';
 import { customer } from '../../../src/core/model/index.js';
 import { normalEmail } from '../../../src/core/model/normal-forms.js';
@@ -20,7 +19,7 @@ const PAGE_DELAY_MS = 100;
 /** A build takes many times as long. */
 const CALL_MS_MAX = 1000;
 
-const inUse = builtInModel.indexes.filter(({ fromLevel }) => fromLevel === undefined);
+const inUse = builtInModel.indexes;
 const builtIn = (name: string) => inUse.find((index) => index.name === name)!;
 const oldVersions = ['email', 'order', 'payment'].map(builtIn);
 /** The new version of `email` ignores dots, so an answer shows which version gave it. */
@@ -91,11 +90,11 @@ function slowDown({ storage, cluster }: MemoryNode): void {
   });
 }
 
-it('a crash during the change to key rows ends with the keys of a fresh build, and no erased one', async () => {
+it('a crash during the change of version ends with the keys of a fresh build, and no erased one', async () => {
   const settings = { ...options.settings, tailBytesPerPartition: 4096 };
-  const cluster = await clusterAtPreviousLevel(PARTITIONS, { ...options, model: builtInModel, settings });
+  const cluster = await clusterAtPreviousLevel(PARTITIONS, { ...options, settings });
   const { context, copiesOf } = await shopOf(cluster, 60);
-  const versions = builtInModel.indexes.filter(({ name }) => name === 'order');
+  const versions = options.model.indexes.filter(({ name }) => name === 'order');
   expect(copiesOf(versions)).toEqual([9, 0]);
   const crashed = cluster.leaderOf(0)!;
   const { store, admin, queries } = cluster.nodes.find((one) => one !== crashed)!.node;
@@ -224,23 +223,4 @@ it('a new cluster never builds the old versions', async () => {
   const { find, copiesOf } = await shopOf(cluster);
   expect(await find(cluster.nodes[2]!, 'email', 'a7@example.com')).toEqual(['buyer-7']);
   expect(copiesOf(oldVersions)).toEqual([0, 0, 0]);
-});
-
-it('the status stops warning of dropped keys once their index is replaced', async () => {
-  const cluster = await clusterAtPreviousLevel(PARTITIONS, {
-    ...options,
-    model: builtInModel,
-    settings: { ...options.settings, feedStepEventsMax: 1000 },
-  });
-  const { context } = await shopOf(cluster, 1);
-  const { store, admin } = cluster.nodes[0]!.node;
-  const orders = Array.from({ length: LIMITS.eventKeysPerCustomerMax }, (_, at) => anOrder(`later-${at}`));
-  await store.append(anAppend('buyer-0', orders), context());
-  const isWarning = async () => {
-    const views = await Promise.all(cluster.nodes.map(({ node }) => node.admin.describeNode(context())));
-    return JSON.stringify(views).includes('oldest ones');
-  };
-  await cluster.until(isWarning, 'the warning');
-  await admin.upgrade({ checkOnly: false }, context());
-  await cluster.until(async () => !(await isWarning()), 'the end of the warning');
 });

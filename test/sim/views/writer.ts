@@ -1,7 +1,6 @@
 import type { RestoreOutcome } from '../../../src/client/types.js';
 import type { CustomerHistory, RecordedEvent } from '../../../src/core/customer-store.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { assert } from '../../../src/lib/assert.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../../src/lib/binary/bytes.js';
 import type { Prng } from '../../../src/lib/numbers/prng.js';
@@ -187,7 +186,6 @@ export class Writer implements Role {
   #restoreTarget(): RestoreCustomerOptions['client'] {
     const exported = () => this.#export();
     return {
-      featureLevel: async () => FEATURE_LEVEL,
       async *histories() {
         yield* await exported();
       },

@@ -3,7 +3,6 @@ import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { Client } from '../../../src/client/types.js';
-import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { createModel, defineAggregate, z } from '../../../src/core/model/index.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
@@ -109,9 +108,8 @@ async function backUp(node: RingfoldNode, directory: string, base: string | unde
   return directory;
 }
 
-const clientOf = ({ store }: RingfoldNode, featureLevel = FEATURE_LEVEL) =>
+const clientOf = ({ store }: RingfoldNode) =>
   ({
-    featureLevel: async () => featureLevel,
     async *histories({ customerId } = {}) {
       for await (const { customers } of store.export({ customerId, after: NO_BYTES }, anyCall))
         yield* customers;
@@ -212,9 +210,9 @@ describe('of streams that retain their latest events', () => {
   });
 
   it('one customer comes back with each event counted once', async () => {
-    const restoreAna = async (path: string, featureLevel?: number) =>
+    const restoreAna = async (path: string) =>
       restoreCustomer({
-        client: clientOf(source, featureLevel),
+        client: clientOf(source),
         chain: await openChain(path),
         customerId: 'ana',
         untilMs: undefined,
@@ -232,7 +230,6 @@ describe('of streams that retain their latest events', () => {
     expect(await restoreAna(whole)).toMatchObject({ events: 0, repeatedEvents: 30 });
     expect(await stateIn(source)).toEqual({ count: 60 });
     await source.store.remove({ customerId: 'ana' }, anyCall);
-    await expect(restoreAna(cut, PREVIOUS_LEVEL)).rejects.toThrow('run `ringfold upgrade`');
     expect(await restoreAna(cut)).toMatchObject({ events: 5 });
     for (const path of [cut, whole]) expect(await restoreAna(path)).toMatchObject({ events: 0 });
     expect(await stateIn(source)).toEqual({ count: 30 });

@@ -150,7 +150,7 @@ describe('indexes and projections after a restore', () => {
     }
   });
 
-  it('have no amounts in a backup, because the previous release could not remove them', async () => {
+  it('have no amounts in a backup, because earlier releases could not remove them', async () => {
     const backup = await (await aSource(1)).backUp();
     let opened!: RingfoldNode;
     onNodeOpened((node) => {

@@ -155,8 +155,6 @@ class Client:
             consistency=requests.consistency(consistency, session_token),
             session_token=session_token,
         )
-        if occurred_by is not None:
-            await self._calls.require_level(12, "read a state by `occurred_by`", timeout)
         answer = await self._calls.exchange(customer_id, pb.ExchangeCall(get=request), timeout)
         return results.lookup(answer.get)
 

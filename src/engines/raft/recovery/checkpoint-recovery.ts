@@ -133,12 +133,12 @@ export async function restartSegments(recovery: Recovery, keys: SlotKeys): Promi
  * Empties the totals that customers share, so that the partition counts its own customers again. A split or a restore
  * leaves a customer's share in another partition, so if only one of them counted again, events would be missing or count
  * twice.
- * @param firstRange the partition's range, if the feature level allows checkpoints to record it
+ * @param firstRange the partition's range
  */
 export async function restartSharedTotals(
   recovery: Recovery,
   keys: SlotKeys,
-  firstRange: KeyRange | undefined,
+  firstRange: KeyRange,
 ): Promise<void> {
   const { value: all = NO_CHECKPOINTS } = await recovery.read(keys.checkpoints(), decodeCheckpoints);
   const shared = all.keepers.filter(hasSharedTotals);
@@ -151,7 +151,7 @@ export async function restartSharedTotals(
   // removals have recorded as counted.
   const restarted = shared.map((record, at) => ({
     ...record,
-    ...(firstRange && { firstRange }),
+    firstRange,
     number: all.nextNumber + at,
     counter: record.counter + SAVES_SKIPPED,
     cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),

@@ -18,7 +18,6 @@
 import { decodeReplicaState, encodeEntryRow, encodeReplicaState } from '../../../codec/replica-rows.js';
 import { decodeApplied, encodeFounding, type Founding } from '../../../codec/rows.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { equalKeyRanges, type KeyRange } from '../../../core/key-range.js';
 import type { RecoveredPartition, RecoveryReport } from '../../../core/recovery-report.js';
 import { shortId } from '../../../core/short-id.js';
@@ -93,11 +92,9 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
         isRepaired: isUnsure || result.state !== 'healthy',
       });
   }
-  const recordsRanges = (layout.record?.featureLevel ?? FEATURE_LEVEL) >= FEATURE_LEVELS.totalPools;
   if (mixed.some(({ isRepaired }) => isRepaired))
     for (const { slot, range, isRepaired } of mixed)
-      if (!isRepaired)
-        await restartSharedTotals(recovery, new SlotKeys(slot), recordsRanges ? range : undefined);
+      if (!isRepaired) await restartSharedTotals(recovery, new SlotKeys(slot), range);
   await recovery.flush();
   if (Object.keys(log.lost).length > 0)
     for (const { group, slot } of layout.replicas)

@@ -1,4 +1,4 @@
-import type { CallOptions, Client } from '../../../client/types.js';
+import type { CallOptions } from '../../../client/types.js';
 import { CUSTOMER } from '../../../core/access/caller.js';
 import type {
   CustomerHistory,
@@ -7,7 +7,6 @@ import type {
   ReturningAppend,
 } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { checkFeatureLevel, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
 import { isRedactedAppend, type Redaction, redactedEvent } from '../../../core/redaction.js';
 import { latin1Text, NO_BYTES } from '../../../lib/binary/bytes.js';
@@ -26,7 +25,7 @@ export interface RestoreCustomerOptions {
   redactions?: readonly Redaction[];
   /** The customer's withdrawals that the repository knows. The restore adds the missing ones. */
   optOuts?: readonly OptOut[];
-  client: RestoreTarget & Pick<Client, 'featureLevel'>;
+  client: RestoreTarget;
   chain: readonly Backup[];
   customerId: string;
   untilMs: number | undefined;
@@ -80,7 +79,6 @@ export async function restoreBackedUp(
   const newer = new Map(present.counts);
   const optOuts = new HistoryOptOuts(options.optOuts ?? []);
   let isThere = false;
-  let hasReturning = false;
   for await (const { events, values = [] } of backedUp.histories()) {
     isThere ||= events.length + values.length > 0;
     optOuts.read(events);
@@ -89,7 +87,6 @@ export async function restoreBackedUp(
       const found = present.find(event);
       if (found === 'missing') {
         missing.add(aggregateType);
-        hasReturning ||= present.isReturning(event);
         continue;
       }
       missing.delete(aggregateType);
@@ -102,13 +99,6 @@ export async function restoreBackedUp(
     const count = newer.get(aggregateType) ?? 0;
     if (count > 0) throw wouldComeAfter(customerId, aggregateType, count);
   }
-  // A node of the previous release would ignore `returningAppends`, and store the events as new ones.
-  if (hasReturning)
-    checkFeatureLevel(
-      await client.featureLevel(callOptions),
-      FEATURE_LEVELS.returningEvents,
-      'restore removed events',
-    );
   const totals = noTotals();
   /** Counted here, because a node answers the retry of a stored write with "already there". */
   const known = { repeatedEvents: 0, repeatedValues: 0, movedEvents: 0 };

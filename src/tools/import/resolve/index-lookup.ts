@@ -99,7 +99,7 @@ export class IndexLookup {
     if (this.#isComplete) return this.#entries.get(this.#normalize(key)) ?? [];
     const options = { ...this.#callOptions, limit: CUSTOMERS_PER_KEY_MAX + 1 };
     const customerIds = new Set<string>();
-    // Until the index's new version is complete, each spelling of an address has a key of its own.
+    // A model's own index `email` may give each spelling of an address a key of its own.
     for (const one of this.#index === 'email' ? emailSpellings(key) : [key])
       for await (const { customerId } of this.#client.find(this.#index, one, options))
         customerIds.add(customerId);
