@@ -8,11 +8,12 @@ import {
   hasFindings,
   isHarmful,
 } from '../../tools/rehearse/consequences-report.js';
+import { MaskTrials } from '../../tools/rehearse/mask-trials.js';
 import { compareWithNode } from '../../tools/rehearse/model-comparison.js';
 import { Rehearsal, type RehearsalTally } from '../../tools/rehearse/rehearsal.js';
 import {
   changedStateJson,
-  changedStateText,
+  StateListing,
   totalsJson,
   totalsText,
 } from '../../tools/rehearse/rehearsal-report.js';
@@ -52,9 +53,10 @@ Examples:
   $ ringfold rehearse ./my-model.ts --json
   $ ringfold rehearse ./my-model.ts --rate 100000
 
-This command changes nothing. It lists the states that differ, then what would
-happen to segments, masks, views and appends, and whether the deployment needs
-two steps. With --json it prints one line for each state, then the totals.
+This command changes nothing. It sums up the differences by field, and lists
+the first states that differ. Then it says what would happen to segments,
+masks, views and appends, and whether the deployment needs two steps.
+With --json it prints one line for each state, then the totals.
 Exit code 9: some states differ, or another change needs a look.
 Exit code 1: a lookup, a view or a segment would fail, or a mask would be lost.
 
@@ -98,6 +100,7 @@ async function rehearse(
       const comparison = await compareWithNode(client, callOptions, model);
       const trials = {
         appends: new AppendTrials(model, comparison),
+        masks: new MaskTrials(model, comparison.changes),
         views: new ViewTrials(model, comparison.changes),
       };
       const rehearsal = new Rehearsal({
@@ -109,16 +112,20 @@ async function rehearse(
         onProgress,
       });
       const { tally } = rehearsal;
+      const listing = new StateListing();
       for await (const changed of rehearsal.run()) {
-        await out.line(json ? JSON.stringify(changedStateJson(changed)) : changedStateText(changed, colours));
+        if (json) await out.line(JSON.stringify(changedStateJson(changed)));
+        else listing.add(changed);
       }
-      const { changes, deployment } = comparison;
+      if (!json)
+        for (const text of [tally.fields.text(colours), listing.text(colours)])
+          if (text !== '') await out.line(`${text}\n`);
       const segments = await checkSegments(client, callOptions, comparison, (segment, earlier) =>
         segmentFailure(segment, model, earlier),
       );
       const consequences: Consequences = {
-        deployment,
-        changes,
+        deployment: comparison.deployment,
+        changes: trials.masks.changes,
         failingSegments: segments.failing,
         rebuiltSegments: segments.rebuilt,
         refusedAppends: trials.appends.refused,

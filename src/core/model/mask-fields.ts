@@ -51,21 +51,29 @@ export function checkMaskedFields(
   schemas: ReadonlyMap<string, unknown>,
 ): void {
   for (const [type, paths] of masks.events) {
-    const unknown = paths.find((path) => !hasPath([schemas.get(type)], path, 'at_top'));
+    const unknown = paths.find((path) => !mayBeInData(path, schemas.get(type)));
     if (unknown === undefined) continue;
     throw invalidModel(
       `${where}, event '${type}'`,
       `mask has '${unknown.join('.')}', but the schema has no such field. Give the whole path from the top of the data`,
     );
   }
-  const isInEvents = (name: string) => hasPath([...schemas.values()], [name], 'at_any_depth');
-  const unknown = masks.state.find((path) => !isInState(initial, path, isInEvents));
+  const unknown = masks.state.find((path) => !mayBeInState(path, initial, [...schemas.values()]));
   if (unknown === undefined) return;
   throw invalidModel(
     where,
     `mask has '${unknown.join('.')}', but the state has no such field. Give the whole path from the top of the ` +
       'state. If it is right, add the field to initial, or mask its parent',
   );
+}
+
+export function mayBeInData(path: MaskPath, schema: unknown): boolean {
+  return hasPath([schema], path, 'at_top');
+}
+
+/** @param schemas those of all the aggregate's events */
+export function mayBeInState(path: MaskPath, initial: unknown, schemas: readonly unknown[]): boolean {
+  return isInState(initial, path, (name) => hasPath(schemas, [name], 'at_any_depth'));
 }
 
 /** Where `initial` ends, as at null or an empty list, only the events can say which names a fold may store there. */

@@ -17,22 +17,23 @@ export interface StateDifferences {
 /** Further differences are only counted. */
 const SHOWN_MAX = 20;
 
-/** Finds the innermost paths at which two states differ. Lists are compared item by item. */
 export function stateDifferences(now: unknown, then: unknown): StateDifferences {
   const found: StateDifferences = { shown: [], count: 0 };
-  compare([], now, then, found);
+  for (const { path, ...values } of differencesOf(now, then))
+    if (found.count++ < SHOWN_MAX) found.shown.push({ path: pathText(path), ...values });
   return found;
 }
 
-function compare(path: ValuePath, now: unknown, then: unknown, found: StateDifferences): void {
+/** Yields the innermost paths at which two states differ. Lists are compared item by item. */
+export function* differencesOf(
+  now: unknown,
+  then: unknown,
+  path: ValuePath = [],
+): Generator<{ path: ValuePath; now: unknown; then: unknown }> {
   if (isSameJson(now, then)) return;
   const bothHaveFields =
     (isJsonObject(now) && isJsonObject(then)) || (Array.isArray(now) && Array.isArray(then));
-  if (!bothHaveFields) {
-    found.count++;
-    if (found.shown.length < SHOWN_MAX) found.shown.push({ path: pathText(path), now, then });
-    return;
-  }
+  if (!bothHaveFields) return yield { path, now, then };
   for (const field of new Set([...Object.keys(now), ...Object.keys(then)]))
-    compare([...path, field], fieldOf(now, field), fieldOf(then, field), found);
+    yield* differencesOf(fieldOf(now, field), fieldOf(then, field), [...path, field]);
 }

@@ -1,3 +1,4 @@
+import type { CustomerHistory } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { hasAuthorCode } from '../../core/model/built-in-versions.js';
@@ -5,10 +6,11 @@ import type { Model } from '../../core/model/model.js';
 import { eventText } from '../../core/model/model-change-text.js';
 import { eventOutline, type ModelChange } from '../../core/model/model-changes.js';
 import type { EventOutline, ModelOutline } from '../../core/model/model-outline.js';
-import { rulesOf } from '../../core/model/rules.js';
+import { type NewEvent, rulesOf } from '../../core/model/rules.js';
 import { applyStage, type IncomingEvent, type Stage, stagesFor } from '../../core/model/stage.js';
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import type { ModelComparison, Unchecked } from './model-comparison.js';
+import { ReadingRules } from './reading-rules.js';
 
 /** Stored events of one type that the new model would not store if they were appended again. */
 export interface RefusedAppends {
@@ -50,6 +52,9 @@ export class AppendTrials {
   readonly #refused = new Map<string, RefusedAppends>();
   readonly #unchecked = new Map<string, string>();
   readonly #sampled = new Set<EventOutline | undefined>();
+  readonly #readingRules: ReadingRules;
+  /** For each rule with `reads` that had stored events to try: whether the other states were known for any of them. */
+  readonly #wasTried = new Map<string, boolean>();
 
   constructor(model: Model, comparison: ModelComparison) {
     const { running, changes } = comparison;
@@ -61,7 +66,7 @@ export class AppendTrials {
     for (const { kind, name } of this.#newStages)
       if (kind === 'enrich')
         this.#unchecked.set(`appends that pass stage '${name}'`, 'a rehearsal runs no enrich stage');
-    for (const aggregate of model.aggregates) this.#skipRulesWithReads(aggregate);
+    this.#readingRules = new ReadingRules(model);
   }
 
   get refused(): RefusedAppends[] {
@@ -79,7 +84,23 @@ export class AppendTrials {
           'no such event is stored in its current version',
         );
     }
+    for (const [what, wasTried] of this.#wasTried)
+      if (!wasTried)
+        unchecked.set(
+          what,
+          'the states that it reads are unknown for its stored events; test it with given()',
+        );
     return [...unchecked].map(([what, reason]) => ({ what, reason }));
+  }
+
+  /** Call it before `add` gets the history's events. */
+  addHistory(history: CustomerHistory): void {
+    this.#readingRules.addHistory(history);
+  }
+
+  /** Call it after the last history. */
+  finish(): void {
+    this.#readingRules.finishCustomer();
   }
 
   /** @param state the new model's state before the event; undefined if its fold has failed */
@@ -100,26 +121,31 @@ export class AppendTrials {
     const isRecent = stored.recordedAtMs >= (running?.sinceMs ?? 0);
     const checked = this.#checkSchema(trial, staged, isRecent);
     if (checked === undefined || state === undefined || next.rule === undefined) return;
-    if (aggregate.reads === undefined && (isRecent || next.rule !== old?.rule))
-      this.#attempt(trial, 'rule', () =>
-        rulesOf(aggregate)?.check(state, [{ type: stored.type, read: checked }], []),
-      );
+    if (!isRecent && next.rule === old?.rule && !this.#readsChangedState(aggregate)) return;
+    const event = { type: stored.type, read: checked };
+    if (aggregate.reads === undefined)
+      this.#attempt(trial, 'rule', () => rulesOf(aggregate)?.check(state, [event], []));
+    else this.#awaitReadStreams(trial, event);
   }
 
-  /**
-   * A rehearsal folds one stream at a time, so it lacks the states that the other aggregates had at each event. Their
-   * current states would refuse every invoice of a subscription that has ended since.
-   */
-  #skipRulesWithReads(aggregate: Aggregate): void {
-    const { running, changes } = this.#comparison;
+  /** Whether an aggregate in `reads` has changed as a whole, and not only in an event, a stage or a view. */
+  #readsChangedState(aggregate: Aggregate): boolean {
     const readTypes = rulesOf(aggregate)?.readTypes ?? [];
-    const types = [aggregate.type, ...readTypes];
-    const isChanged = running === undefined || changes.some((change) => types.includes(change.aggregate));
-    if (readTypes.length > 0 && isChanged)
-      this.#unchecked.set(
-        `the rules of '${aggregate.type}'`,
-        'they read other aggregates, and a rehearsal folds one stream at a time; test them with given()',
-      );
+    return this.#comparison.changes.some(
+      (change) => readTypes.includes(change.aggregate) && !('event' in change || 'name' in change),
+    );
+  }
+
+  #awaitReadStreams(trial: Trial, event: NewEvent): void {
+    const { aggregate, stored, next } = trial;
+    const what = `the rule of ${eventText(aggregate.type, next.type)}`;
+    this.#wasTried.getOrInsert(what, false);
+    const attempt = (check: () => void) => {
+      this.#wasTried.set(what, true);
+      this.#attempt(trial, 'rule', check);
+    };
+    const { revision, recordedAtMs } = stored;
+    this.#readingRules.wait({ ...event, aggregate, revision, recordedAtMs, attempt });
   }
 
   /** Returns the event as it would be stored, or undefined if it is refused. */

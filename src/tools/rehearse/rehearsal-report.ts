@@ -9,7 +9,31 @@ import type { FailedEvent } from './stream-rehearsal.js';
 /** Longer values are truncated, except with `--json`. */
 const VALUE_LENGTH_MAX = 80;
 
-export function changedStateText(changed: ChangedState, colours: Colors): string {
+/** How many states are listed, except with `--json`. Each failing state needs its own repair, so more of them show. */
+const LISTED_STATES_MAX = { differing: 10, failing: 100 };
+
+/** Keeps the first states, to print them after the summary by field. */
+export class StateListing {
+  readonly #listed = { differing: [] as ChangedState[], failing: [] as ChangedState[] };
+  #unlistedCount = 0;
+
+  add(changed: ChangedState): void {
+    const kind = changed.failedCount > 0 ? 'failing' : 'differing';
+    if (this.#listed[kind].length < LISTED_STATES_MAX[kind]) this.#listed[kind].push(changed);
+    else this.#unlistedCount++;
+  }
+
+  /** Empty if no state was added. */
+  text(colours: Colors): string {
+    const { differing, failing } = this.#listed;
+    const lines = [...differing, ...failing].map((changed) => changedStateText(changed, colours));
+    if (this.#unlistedCount > 0)
+      lines.push(`and ${counted(this.#unlistedCount, 'more state')}; --json lists all`);
+    return lines.join('\n');
+  }
+}
+
+function changedStateText(changed: ChangedState, colours: Colors): string {
   const { customerId, aggregate, revision, failsNow } = changed;
   const { differences, differenceCount, failedEvents, failedCount } = changed;
   return [

@@ -14,6 +14,7 @@ import { authorStateVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
 import { isReserved } from '../../core/reserved-names.js';
+import { DifferenceSummary } from './difference-summary.js';
 import { type FailedEvent, StreamRehearsal, type Trials } from './stream-rehearsal.js';
 
 /** A state that would differ under the new model. */
@@ -39,6 +40,7 @@ export class RehearsalTally {
   states = 0;
   different = 0;
   failing = 0;
+  readonly fields = new DifferenceSummary();
   /** States and events of the aggregates that the new model lacks. */
   readonly gone = new Map<string, { states: number; events: number }>();
   /** Aggregates that the current model lacks. */
@@ -79,11 +81,12 @@ export class Rehearsal {
   /** Yields every state that would differ. Only the states of a few streams are in memory at a time. */
   async *run(): AsyncGenerator<ChangedState, void, undefined> {
     await this.findAddedAggregates();
-    const { client, callOptions } = this.options;
+    const { client, callOptions, trials } = this.options;
     let whole: RehearsedStream[] = [];
     let last: RehearsedStream | undefined;
-    for await (const { events } of client.histories({ signal: callOptions.signal })) {
-      for (const event of events) {
+    for await (const history of client.histories({ signal: callOptions.signal })) {
+      trials.appends.addHistory(history);
+      for (const event of history.events) {
         if (isReserved(event.aggregateType)) continue;
         // Events come stream by stream.
         if (last === undefined || !last.isOf(event)) {
@@ -97,6 +100,7 @@ export class Rehearsal {
         last.add(event);
       }
     }
+    trials.appends.finish();
     yield* await this.judgeAll(whole);
   }
 
@@ -147,6 +151,7 @@ export class Rehearsal {
     const changed = { customerId, aggregate, revision, failedEvents, failedCount };
     if (then === undefined) {
       tally.failing++;
+      this.options.trials.masks.addFailure(stream.aggregate);
       return { ...changed, differences: [], differenceCount: 0 };
     }
     if (now === undefined) return undefined;
@@ -156,6 +161,8 @@ export class Rehearsal {
     }
     const { shown, count } = stateDifferences(now.state, then.state);
     if (count === 0) return undefined;
+    tally.fields.add(aggregate, now.state, then.state);
+    this.options.trials.masks.compareStates(stream.aggregate, now.state, then.state);
     tally.different++;
     if (now.stateVersion === stream.aggregate.stateVersion)
       tally.sameStateVersion.set(aggregate, authorStateVersion(now));

@@ -1,15 +1,17 @@
-import type { RecordedEvent, StateBefore } from '../../core/customer-store.js';
+import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { newestState } from '../../core/model/upgrade-state.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { AppendTrials } from './append-trials.js';
+import type { MaskTrials } from './mask-trials.js';
 import type { ViewTrials } from './view-trials.js';
 
 /** What else is tried with each stored event. */
 export interface Trials {
   readonly appends: AppendTrials;
+  readonly masks: MaskTrials;
   readonly views: ViewTrials;
 }
 
@@ -32,34 +34,53 @@ export class StreamRehearsal {
   eventCount = 0;
   /** The revision of the last event that was added. */
   revision = -1;
-  private state: unknown;
+  #state: unknown;
+  #hasBegun = false;
   readonly #trials: Trials | undefined;
 
   constructor(customerId: string, aggregate: Aggregate, trials?: Trials) {
     this.#trials = trials;
     this.customerId = customerId;
     this.aggregate = aggregate;
-    this.state = aggregate.initial;
+    this.#state = aggregate.initial;
   }
 
   isOf({ customerId, aggregateType }: RecordedEvent): boolean {
     return customerId === this.customerId && aggregateType === this.aggregate.type;
   }
 
+  /** The state after the events that were added. Undefined if one of them has failed. */
+  get state(): unknown {
+    return this.failedCount === 0 ? this.#state : undefined;
+  }
+
+  /** If the stream is truncated, starts from the state that replaced the events before its first one. */
+  begin(first: RecordedEvent): void {
+    const { stateBefore } = first;
+    this.#hasBegun = true;
+    if (stateBefore === undefined) return;
+    this.#trials?.views.addTruncation(this.aggregate, this.customerId);
+    try {
+      this.#state = newestState(this.aggregate, parseJsonBytes(stateBefore.state), stateBefore.stateVersion);
+    } catch (thrown) {
+      this.fail(first.type, this.reasonOf(first, RingfoldError.from(thrown)));
+    }
+  }
+
   /** An event that fails is recorded and skipped, so that later events are tried as well. */
   add(event: RecordedEvent): void {
+    const { aggregate } = this;
+    const read = () => foldedEvent(event);
     this.revision = event.revision;
     this.eventCount++;
+    if (!this.#hasBegun) this.begin(event);
     try {
-      if (event.stateBefore !== undefined) {
-        this.#trials?.views.addTruncation(this.aggregate, this.customerId);
-        this.beginWith(event.stateBefore);
-      }
-      const state = this.failedCount === 0 ? this.state : undefined;
-      this.#trials?.appends.add(this.aggregate, state, event, () => foldedEvent(event));
-      this.state = this.aggregate.fold(this.state, foldedEvent(event));
-      if (this.failedCount === 0)
-        this.#trials?.views.addEvent(this.aggregate, () => foldedEvent(event), this.state);
+      this.#trials?.appends.add(aggregate, this.state, event, read);
+      this.#trials?.masks.addEvent(aggregate, event.type, read);
+      this.#state = aggregate.fold(this.#state, read());
+      if (this.failedCount > 0) return;
+      this.#trials?.masks.addState(aggregate, this.#state);
+      this.#trials?.views.addEvent(aggregate, read, this.#state);
     } catch (thrown) {
       this.fail(event.type, this.reasonOf(event, RingfoldError.from(thrown)));
     }
@@ -68,17 +89,12 @@ export class StreamRehearsal {
   /** The state that a lookup would return. Undefined if it would fail; `failedEvents` then says why. */
   result(): { state: unknown } | undefined {
     if (this.failedCount > 0) return undefined;
-    this.#trials?.views.addState(this.aggregate, this.customerId, this.state);
-    const text = JSON.stringify(this.state);
+    this.#trials?.views.addState(this.aggregate, this.customerId, this.#state);
+    const text = JSON.stringify(this.#state);
     const sizeBytes = Buffer.byteLength(text);
     if (sizeBytes <= LIMITS.stateBytesMax) return { state: JSON.parse(text) };
     this.fail('', `the state has ${sizeBytes} bytes, more than ${LIMITS.stateBytesMax}`);
     return undefined;
-  }
-
-  /** Starts from the state that replaced the truncated events. */
-  private beginWith({ state, stateVersion }: StateBefore): void {
-    this.state = newestState(this.aggregate, parseJsonBytes(state), stateVersion);
   }
 
   private fail(type: string, reason: string): void {
@@ -96,7 +112,7 @@ export class StreamRehearsal {
   }
 }
 
-function foldedEvent(event: RecordedEvent): FoldedEvent {
+export function foldedEvent(event: RecordedEvent): FoldedEvent {
   const { type, version, metadata, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
   return {
     type,

@@ -87,18 +87,6 @@ describe('what `rehearse` names beside the states', () => {
     });
   });
 
-  it('is a rule that it cannot try, because it reads another aggregate', async () => {
-    const reading = RUNNING.replace("mask: ['nick'],", "mask: ['nick'], reads: { customer },").replace(
-      '(_, { data }) => data <= MOST',
-      '(_, { data }, { customer }) => data <= customer.points',
-    );
-    expect(await rehearse(reading)).toMatchObject({
-      changes: [{ kind: 'rule-changed', event: 'bet' }],
-      refusedAppends: [],
-      unchecked: [{ what: "the rules of 'game'", reason: expect.stringContaining('other aggregates') }],
-    });
-  });
-
   it('is a view that cannot be built, because a stream is truncated', async () => {
     const retaining = RUNNING.replace('stateVersion: 1,', 'stateVersion: 1, retain: { maxCount: 2 },');
     const node = await startRealNode({ model: [await fileOf(retaining)], partitions: 1 });
