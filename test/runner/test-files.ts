@@ -9,7 +9,11 @@ export function testFiles(): string[] {
     .sort();
 }
 
-/** Returns the test files whose names put them into the gate, which includes `npm test`. */
+/** Whether the test file's name puts it into the gate, which includes `npm test`. */
+export function isInGate(file: string): boolean {
+  return /\/[^./]+(\.gate|\.gate\.process)?\.test\.ts$/.test(file);
+}
+
 export function gateFiles(): string[] {
-  return testFiles().filter((file) => /\/[^./]+(\.gate|\.gate\.process)?\.test\.ts$/.test(file));
+  return testFiles().filter(isInGate);
 }
