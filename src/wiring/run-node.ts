@@ -152,7 +152,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     digest: sha256Digest,
     logger,
     model,
-    loopGuard: await loopGuardFor(model),
+    loopGuard: await loopGuardFor(model, logger),
     publicPorts: publicPortsOf(config, security),
     admitsOtherMachines: config.insecure || security.tls?.isMutual === true,
     controlAddress: namedControlAddress(config),

@@ -2,6 +2,7 @@ import { FoldGuard } from '../../core/model/fold-guard.js';
 import { type CallIdentity, LoopError, type LoopGuard, PostponedCall } from '../../core/model/loop-guard.js';
 import { STOPPED, type StepRunner, withStepRunner } from './async-steps.js';
 import { type CallTimer, cpuStopwatch, INTERRUPTED, Overrun } from './call-timer.js';
+import { isInspectorOpen } from './open-inspector.js';
 
 /** @limit model CPU time for one call of a model's function. It is stopped, and fails as if it had thrown. */
 const CALL_CPU_MS_MAX = 2000;
@@ -33,11 +34,15 @@ interface History {
 /**
  * Stops calls with a timer, and remembers them, so one input stalls a node once. Only a call that has had its whole time
  * counts as a loop. Rests keep many looping inputs from stalling the node one after the other.
+ *
+ * While the inspector is open, calls run without a timer, so that a breakpoint is met once and may take any time.
  */
 export class RememberingGuard implements LoopGuard {
   readonly #timer: CallTimer;
   readonly #hasRests: boolean;
   readonly #nowMs: () => number;
+  readonly #onInspector: () => void;
+  #wasInspectorOpen = false;
   readonly #histories = new Map<string, History>();
   #isInBatch = false;
   /** Identifies the call in progress. It stays set if a batch is stopped in that call, like the two fields below. */
@@ -45,8 +50,15 @@ export class RememberingGuard implements LoopGuard {
   #isResting = false;
   #secondRunsBefore = 0;
 
-  /** @param options.hasRests false if the process serves nobody, so that every call can have its whole time */
-  constructor(timer: CallTimer, { hasRests = true, nowMs = () => process.uptime() * 1000 } = {}) {
+  /**
+   * @param options.hasRests false if the process serves nobody, so that every call can have its whole time
+   * @param options.onInspector called at the first call after the inspector has opened
+   */
+  constructor(
+    timer: CallTimer,
+    { hasRests = true, nowMs = () => process.uptime() * 1000, onInspector = () => {} } = {},
+  ) {
+    this.#onInspector = onInspector;
     this.#timer = timer;
     this.#hasRests = hasRests;
     this.#nowMs = nowMs;
@@ -91,13 +103,18 @@ export class RememberingGuard implements LoopGuard {
       const usedMs = cpuStopwatch();
       this.#running = identify;
       try {
+        if (this.#isDebugged()) return withStepRunner(runner, step);
         if (turnMs >= cpuMsMax) throw new Overrun('time', cpuMsMax);
         const result = withStepRunner(runner, () => this.#timer.runOnce(step, cpuMsMax));
         if (result !== INTERRUPTED) return result;
         fail(new PostponedCall(identify().name, 'was interrupted'));
       } catch (thrown) {
         if (!(thrown instanceof Overrun)) throw thrown;
-        fail(this.#remember(identify(), thrown));
+        fail(
+          this.#isDebugged()
+            ? new PostponedCall(identify().name, 'was interrupted')
+            : this.#remember(identify(), thrown),
+        );
       } finally {
         this.#running = undefined;
         turnMs += usedMs();
@@ -108,7 +125,7 @@ export class RememberingGuard implements LoopGuard {
   }
 
   batch<Result>(work: () => Result): Result {
-    if (this.#isInBatch || this.#running !== undefined) return work();
+    if (this.#isInBatch || this.#running !== undefined || this.#isDebugged()) return work();
     this.#isInBatch = true;
     try {
       const result = this.#timer.tryBatch(work);
@@ -116,13 +133,20 @@ export class RememberingGuard implements LoopGuard {
     } catch (thrown) {
       const identify = this.#running as (() => CallIdentity) | undefined;
       if (!(thrown instanceof Overrun) || identify === undefined) throw thrown;
-      if (!this.#hasReturnedOnce) this.#remember(identify(), thrown);
+      if (!this.#hasReturnedOnce && !this.#isDebugged()) this.#remember(identify(), thrown);
     } finally {
       this.#isInBatch = false;
       this.#running = undefined;
     }
     // Run the calls one by one, so that the looping one fails where its caller can catch that.
     return work();
+  }
+
+  #isDebugged(): boolean {
+    const isOpen = isInspectorOpen();
+    if (isOpen && !this.#wasInspectorOpen) this.#onInspector();
+    this.#wasInspectorOpen = isOpen;
+    return isOpen;
   }
 
   #rests(history: History | undefined): boolean {
@@ -135,10 +159,14 @@ export class RememberingGuard implements LoopGuard {
   }
 
   #runAlone<Result>(work: () => Result, cpuMsMax: number): Result {
+    if (this.#isDebugged()) return work();
     try {
       return this.#timer.run(work, cpuMsMax);
     } catch (thrown) {
-      if (!(thrown instanceof Overrun && this.#hasReturnedOnce)) throw thrown;
+      if (!(thrown instanceof Overrun)) throw thrown;
+      // The inspector has opened during the call, so its time may have gone into a pause.
+      if (this.#isDebugged()) return work();
+      if (!this.#hasReturnedOnce) throw thrown;
       return this.#timer.run(work, 2 * cpuMsMax);
     }
   }

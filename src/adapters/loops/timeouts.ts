@@ -7,6 +7,7 @@ import {
   runInterruptibly,
   WAITING_FACTOR,
 } from './call-timer.js';
+import { isInspectorOpen } from './open-inspector.js';
 import { timedEntrance } from './timed-evaluation.js';
 
 /** The time of the first attempt. A loop can fill this many bytes in a millisecond, so a small heap shortens it. */
@@ -43,7 +44,8 @@ export class Timeouts implements CallTimer {
       const cpuMs = Math.min(usedMs(), timeoutMs);
       const filledBytes = Math.max(heapBytes() - leastBytes, 1);
       if (filledBytes >= this.#bytesMax) throw new Overrun('memory', cpuMsMax);
-      if (cpuMs >= cpuMsMax) break;
+      // Each further attempt would meet a debugger's breakpoint again.
+      if (cpuMs >= cpuMsMax || isInspectorOpen()) break;
       if (timeoutMs === waitingMsMax) longestAttempts++;
       const growth = MARGIN * Math.min(ATTEMPT_GROWTH, cpuMsMax / cpuMs, this.#bytesMax / filledBytes);
       timeoutMs = Math.min(timeoutMs * growth, waitingMsMax);
