@@ -1,6 +1,13 @@
 import type { RestoreResult } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';
 import type { ReportWarning } from '../core/shop/reports.js';
+import type { TemporalDate, TemporalInstant } from '../lib/time/temporal.js';
+
+/**
+ * A `Date`, a `Temporal.Instant`, a `Temporal.ZonedDateTime`, or a text like `2026-01-31T10:15:00+02:00`. A
+ * `Temporal.PlainDate` means the same as the text `2026-01-31`.
+ */
+export type TimeInput = Date | string | TemporalInstant | TemporalDate;
 
 export type RevisionInput = bigint | number;
 
@@ -98,7 +105,7 @@ export interface NewEvent {
    * When the event happened. Default: when it is recorded. A text with a time of day needs a zone, like
    * `2026-01-31T10:15:00+02:00`.
    */
-  occurredAt?: Date | string | undefined;
+  occurredAt?: TimeInput | undefined;
 }
 
 /** `no_stream`: the stream has no events. `stream_exists`: it has some. A number: this is its last revision. */
@@ -157,13 +164,13 @@ export interface GetOptions extends CallOptions {
   /** The state after the event of this revision. */
   atRevision?: RevisionInput | undefined;
   /** The state after the last event recorded at or before this time. */
-  atTime?: Date | string | undefined;
+  atTime?: TimeInput | undefined;
   /**
    * The state from the events that occurred at or before this time, whenever they were recorded. A date alone, such as
    * `2026-03-31`, includes that whole day in UTC. Add `atTime` for the state as it was known then. A truncated stream is
    * refused.
    */
-  occurredBy?: Date | string | undefined;
+  occurredBy?: TimeInput | undefined;
   /**
    * Returns `not_modified` if this state is still current. Pass the earlier result, or these fields of it. Without the
    * session token, a store that was since restored from an older copy goes unnoticed. Without the token, the state is

@@ -3,7 +3,8 @@ import { RingfoldError } from '../core/errors.js';
 import { shorten } from '../lib/text/shorten.js';
 import { similarName } from '../lib/text/similar-name.js';
 import { parseMoment } from '../lib/time/moment.js';
-import type { RevisionInput } from './call-types.js';
+import { noInstantText, temporalText, temporalTypeOf } from '../lib/time/temporal.js';
+import type { RevisionInput, TimeInput } from './call-types.js';
 
 const SHOWN_LENGTH_MAX = 100;
 
@@ -19,7 +20,8 @@ export function shown(value: unknown): string {
 
 function textOf(value: unknown): string {
   try {
-    return String(value);
+    const type = temporalTypeOf(value);
+    return type === undefined ? String(value) : `the ${type} ${value}`;
   } catch {
     // `String` throws for some values, such as an object without a prototype.
     return `a value of type ${typeof value} that has no text`;
@@ -111,18 +113,26 @@ export function checkOneOf<Value>(value: Value, allowed: readonly Value[], what:
   }
 }
 
-/** Milliseconds since 1970 of a valid date, or of a text that `parseMoment` takes. @throws INVALID_ARGUMENT */
-export function timeMs(
-  time: Date | string,
-  what: string,
-  parse: (text: string) => Date = parseMoment,
-): number {
-  if (typeof time === 'string') return textMs(time, what, parse);
+/** Milliseconds since 1970 of a time. @throws INVALID_ARGUMENT */
+export function timeMs(time: TimeInput, what: string, parse: (text: string) => Date = parseMoment): number {
+  const text = typeof time === 'string' ? time : timeTextOf(time, what);
+  if (text !== undefined) return textMs(text, what, parse);
   const milliseconds = time instanceof Date ? time.getTime() : Number.NaN;
   if (Number.isNaN(milliseconds)) {
-    throw invalid(`${what} must be a valid Date or a text like 2026-01-31T10:15:00Z, not ${shown(time)}`);
+    throw invalid(
+      `${what} must be a valid Date, a Temporal.Instant or a text like 2026-01-31T10:15:00Z, not ${shown(time)}`,
+    );
   }
   return milliseconds;
+}
+
+/** Returns the text of a Temporal value, and undefined for any other. @throws INVALID_ARGUMENT if it is no time */
+export function timeTextOf(value: unknown, what: string): string | undefined {
+  const type = temporalTypeOf(value);
+  if (type === undefined) return undefined;
+  const text = temporalText(value);
+  if (text === undefined) throw invalid(`${what} ${noInstantText(type)}`);
+  return text;
 }
 
 function textMs(text: string, what: string, parse: (text: string) => Date): number {

@@ -1,5 +1,6 @@
 import type { RingfoldError } from '../core/errors.js';
-import type { AppendItem, CallOptions, RecordedEvent } from './call-types.js';
+import type { TemporalInstant } from '../lib/time/temporal.js';
+import type { AppendItem, CallOptions, RecordedEvent, TimeInput } from './call-types.js';
 import type { ValueChange } from './value-types.js';
 
 /** The options of a consumer. Processes that use the same name share its events, and each event goes to one of them. */
@@ -8,7 +9,7 @@ export interface ConsumeOptions {
    * Where a new consumer starts. Default `now`. An existing consumer ignores this and continues from its position.
    * `now` is the moment of the call, which can be off by up to 5 seconds if your clock and the node's differ.
    */
-  from?: 'now' | 'beginning' | Date | undefined;
+  from?: 'now' | 'beginning' | Date | TemporalInstant | undefined;
   /** Default: only `customer`. */
   aggregates?: readonly string[] | undefined;
   /**
@@ -165,8 +166,8 @@ export type NewTimer = { name: string; data?: unknown } & (
       at?: undefined;
     }
   | {
-      /** A date, a text as for `occurredAt`, or milliseconds since 1970. At most 100 years ahead. */
-      at: Date | string | number;
+      /** A time as for `occurredAt`, or milliseconds since 1970. At most 100 years ahead. */
+      at: TimeInput | number;
       afterMs?: undefined;
     }
 );

@@ -9,7 +9,7 @@ import type {
   RemovePersonResult,
   ReviewReason,
 } from '../core/shop/people.js';
-import type { CallOptions, Explanation, RecordedEvent } from './call-types.js';
+import type { CallOptions, Explanation, RecordedEvent, TimeInput } from './call-types.js';
 import type { Order } from './order-types.js';
 
 export type { AccessReport, CustomerKind, Refusal, RefusalReason, RemovePersonResult };
@@ -31,9 +31,9 @@ export interface IdentifyOptions extends CallOptions {
    * When the data that you are about to store occurred. Default: now, but a removed person then stays removed. So pass it
    * for a sign-up, an order or a payment.
    */
-  occurredAt?: Date | string;
+  occurredAt?: TimeInput;
   /** When the email address was the customer's, if a record is newer than its registration. Default: `occurredAt`. */
-  asOf?: Date | string;
+  asOf?: TimeInput;
   /**
    * Set this if the data is not an order, payment or registration. Such data does not let a removed person begin anew.
    */

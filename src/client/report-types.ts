@@ -3,7 +3,7 @@
 import type { Address, OrderItem } from '../core/shop/customer-events.js';
 import type { TraitChanges } from '../core/shop/profile/traits.js';
 import type { ReportResult, ReportWarning } from '../core/shop/reports.js';
-import type { CallOptions } from './call-types.js';
+import type { CallOptions, TimeInput } from './call-types.js';
 import type { Order } from './order-types.js';
 import type { Identifiers } from './people-types.js';
 
@@ -16,7 +16,7 @@ export interface ReportedOrder {
   /** `#1002` and `1002` are the same id. */
   id: string;
   /** Without it, the order counts from its arrival. */
-  placedAt?: Optional<Date | string>;
+  placedAt?: Optional<TimeInput>;
   currency: string;
   totalMinor: number;
   /** Default: the sum of the items' quantities, or 1 for a new order without items. */
@@ -27,7 +27,7 @@ export interface ReportedOrder {
   /** All refunds so far. Absent: unknown. */
   refundedMinor?: Optional<number>;
   /** Absent: the order is not cancelled. So a later report without it reopens the order. */
-  cancelledAt?: Optional<Date | string>;
+  cancelledAt?: Optional<TimeInput>;
   /** The provider's id of the order's payment. */
   paymentId?: Optional<string>;
 }
@@ -35,7 +35,7 @@ export interface ReportedOrder {
 export interface ReportedPayment {
   /** The provider's id, without spaces, commas or plus signs. */
   id: string;
-  paidAt?: Optional<Date | string>;
+  paidAt?: Optional<TimeInput>;
   currency: string;
   amountMinor: number;
   /** The order that it pays. */
@@ -49,7 +49,7 @@ export interface ReportedPayment {
 export interface ReportedRefund {
   /** The provider's id, without spaces, commas or plus signs. */
   id: string;
-  refundedAt?: Optional<Date | string>;
+  refundedAt?: Optional<TimeInput>;
   currency: string;
   amountMinor: number;
   /** The payment that it refunds. */
@@ -66,7 +66,7 @@ export interface ReportedProfile {
   phone?: string | null | undefined;
   /** The parts of the address that the source knows. Null deletes the address. */
   address?: Partial<Address> | null | undefined;
-  registeredAt?: Optional<Date | string>;
+  registeredAt?: Optional<TimeInput>;
   /** Null deletes a trait. */
   traits?: Optional<TraitChanges>;
   /**
@@ -74,7 +74,7 @@ export interface ReportedProfile {
    * `at` may be a repeat, so it overrides a withdrawal only if this report's source has said no since.
    */
   consents?: Optional<
-    Record<string, boolean | { given: boolean; at?: Optional<Date | string>; source?: Optional<string> }>
+    Record<string, boolean | { given: boolean; at?: Optional<TimeInput>; source?: Optional<string> }>
   >;
 }
 
@@ -92,12 +92,12 @@ interface ReportOrigin {
 
 export type SaleReport = ReportOrigin & {
   /** When the source last changed this record. The latest report of a source counts. */
-  asOf: Date | string;
+  asOf: TimeInput;
 } & ({ order: ReportedOrder } | { payment: ReportedPayment } | { refund: ReportedRefund });
 
 export interface ProfileReport extends ReportOrigin {
   /** When the source last changed this record. Without it, the report overrides what is stored. */
-  asOf?: Optional<Date | string>;
+  asOf?: Optional<TimeInput>;
   profile: ReportedProfile;
 }
 

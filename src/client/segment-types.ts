@@ -1,6 +1,6 @@
 import type { Traits } from '../core/shop/profile/traits.js';
 import type { Condition, Reason as FoundReason, SegmentStatus } from '../core/shop/segments.js';
-import type { CallOptions } from './call-types.js';
+import type { CallOptions, TimeInput } from './call-types.js';
 
 export type {
   Comparison,
@@ -100,7 +100,7 @@ export interface SegmentControl {
    * of members, so the result may be `building`, with a `count` that is too low.
    * @param name up to 64 lower-case letters, digits and dashes
    */
-  define(name: string, condition: Condition, options?: CallOptions): Promise<Segment>;
+  define(name: string, condition: Condition<TimeInput>, options?: CallOptions): Promise<Segment>;
   /** Returns a segment with its current `count` and `status`. */
   get(name: string, options?: CallOptions): Promise<Segment>;
   /** The segments that the account may use, by name. */
@@ -118,7 +118,7 @@ export interface SegmentControl {
   /** Each condition with its value and events. Undefined if the customer's person has no events. */
   why(name: string, customerId: string, options?: CallOptions): Promise<SegmentExplanation | undefined>;
   /** Counts an unsaved condition on a sample of the customers. */
-  preview(condition: Condition, options?: CallOptions): Promise<SegmentPreview>;
+  preview(condition: Condition<TimeInput>, options?: CallOptions): Promise<SegmentPreview>;
 }
 
 /** Says why a person's segments may be out of date. A current answer has neither field. */

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { appendRequest } from '../../src/client/calls/append-request.js';
 import { getRequest } from '../../src/client/calls/lookup-request.js';
-import type { NewEvent } from '../../src/client/types.js';
+import type { NewEvent, TimeInput } from '../../src/client/types.js';
 
 function thrownBy(act: () => unknown): Error {
   try {
@@ -34,6 +34,45 @@ describe('times in requests of the client', () => {
       expect(() => getRequest('ben', { atTime: time })).toThrow(/^atTime .*, not /);
     },
   );
+});
+
+describe('Temporal values in requests of the client', () => {
+  const { Temporal } = Object(globalThis);
+  const occurredAtMs = (occurredAt: TimeInput) =>
+    requestOf({ type: 'noted', data: {}, occurredAt }).events[0]!.occurredAtMs;
+
+  it.each([
+    Temporal.Instant.from('2023-08-15T14:30:00.250999Z'),
+    Temporal.ZonedDateTime.from('2023-08-15T09:30:00.25[America/Chicago][u-ca=hebrew]'),
+  ])('%s counts to the millisecond', (time) => {
+    const expected = Date.UTC(2023, 7, 15, 14, 30, 0, 250);
+    expect(occurredAtMs(time)).toBe(expected);
+    expect(getRequest('ben', { atTime: time }).asOf).toEqual({ kind: 'time', timeMs: expected });
+  });
+
+  it('a PlainDate means what its text does, in any calendar', () => {
+    const day = Temporal.PlainDate.from('2023-08-15').withCalendar('japanese');
+    expect(occurredAtMs(day)).toBe(Date.UTC(2023, 7, 15));
+    expect(getRequest('ben', { occurredBy: day })).toEqual(getRequest('ben', { occurredBy: '2023-08-15' }));
+  });
+
+  it.each([
+    ['PlainDateTime', '2023-08-15T14:30', 'toZonedDateTime'],
+    ['PlainTime', '14:30', 'pass a Temporal.Instant'],
+    ['PlainYearMonth', '2023-08', 'pass a Temporal.Instant'],
+    ['PlainMonthDay', '08-15', 'pass a Temporal.Instant'],
+    ['Duration', 'PT1H', 'add it to'],
+  ])('a %s is refused by name', (type, text, advice) => {
+    expect(() => occurredAtMs(Temporal[type].from(text))).toThrow(
+      new RegExp(`^events\\[0\\].occurredAt is a Temporal.${type}, .*${advice}`),
+    );
+  });
+
+  it('is refused in data, which holds only JSON', () => {
+    expect(() => requestOf({ type: 'noted', data: { at: Temporal.Now.instant() } })).toThrow(
+      /is a Temporal.Instant, .* with toString\(\)/,
+    );
+  });
 });
 
 describe('values in requests of the client', () => {

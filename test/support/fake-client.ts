@@ -30,6 +30,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customerHash } from '../../src/core/hash.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/binary/bytes.js';
+import { dateOf } from '../../src/lib/time/temporal.js';
 import { uuidBytes, uuidText } from '../../src/lib/uuid/uuid.js';
 import { probeAppends } from './fake-append-checks.js';
 
@@ -323,10 +324,10 @@ function recorded(event: FakeEvent): RecordedEvent {
     revision: BigInt(event.revision),
     version: event.version ?? 1,
     metadata: event.metadata ?? {},
-    occurredAt: event.occurredAt === undefined ? recordedAt : new Date(event.occurredAt),
+    occurredAt: event.occurredAt === undefined ? recordedAt : dateOf(event.occurredAt),
     // As in the store: a time that is that of recording says nothing.
     isTimeGiven:
-      event.occurredAt !== undefined && new Date(event.occurredAt).getTime() !== recordedAt.getTime(),
+      event.occurredAt !== undefined && dateOf(event.occurredAt).getTime() !== recordedAt.getTime(),
   };
 }
 

@@ -3,6 +3,7 @@ import type { GetOptions, Lookup } from '../../client/types.js';
 import { authorStateVersion, hasAuthorCode } from '../../core/model/built-in-versions.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { printable } from '../../lib/text/printable.js';
+import { dateOf } from '../../lib/time/temporal.js';
 import { parseLastTime, parseRevision, parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -106,14 +107,14 @@ export function absence(
   if (lookup.status === 'removed')
     return `${name} was removed (aggregate ${aggregate}, last revision ${lookup.revision})`;
   if (occurredBy !== undefined) {
-    const known = atTime === undefined ? '' : `, and were recorded by ${new Date(atTime).toISOString()}`;
-    return `${name} has no events that occurred by ${new Date(occurredBy).toISOString()}${known} (aggregate ${aggregate})`;
+    const known = atTime === undefined ? '' : `, and were recorded by ${dateOf(atTime).toISOString()}`;
+    return `${name} has no events that occurred by ${dateOf(occurredBy).toISOString()}${known} (aggregate ${aggregate})`;
   }
   if (atTime === undefined) {
     const advice = looksLikeIdentifier(customerId) ? '. For an identifier, use `ringfold person`' : '';
     return `${name} has no events (aggregate ${aggregate})${advice}`;
   }
-  const time = new Date(atTime).toISOString();
+  const time = dateOf(atTime).toISOString();
   return `${name} had no recorded events at ${time} (aggregate ${aggregate})`;
 }
 

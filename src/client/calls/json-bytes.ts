@@ -4,6 +4,7 @@ import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { checkWholeCharacters, InexactJsonError } from '../../lib/json/exact-json.js';
 import { jsonPath } from '../../lib/json/json-path.js';
 import { shorten } from '../../lib/text/shorten.js';
+import { temporalTypeOf } from '../../lib/time/temporal.js';
 import { invalid } from '../check-arguments.js';
 
 const PATH_LENGTH_MAX = 200;
@@ -65,6 +66,7 @@ function valuesAlong(path: readonly PropertyKey[], value: unknown): unknown[] {
 
 function remedyFor(value: unknown): string {
   if (value instanceof Date) return '; write it with toISOString()';
+  if (temporalTypeOf(value) !== undefined) return '; write it as text, with toString()';
   if (typeof value === 'bigint') return '; write it as text, with String()';
   if (typeof value === 'number') return '; leave it out when there is no number';
   if (value === undefined) return '; write null, or leave it out';

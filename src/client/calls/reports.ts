@@ -1,7 +1,7 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkedArguments, invalid, shown } from '../check-arguments.js';
+import { checkedArguments, invalid, shown, timeTextOf } from '../check-arguments.js';
 import type { Identifiers } from '../people-types.js';
 import type { Order, Report, ReportCalls, ReportResult } from '../report-types.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
@@ -36,9 +36,9 @@ export class ReportClient implements ReportCalls {
     const checked = checkRequest(options, CALL_OPTIONS, this.#deadlineMs, () => {
       if (typeof report !== 'object' || report === null)
         throw invalid(`the report must be an object, not ${shown(report)}`);
-      checkValues(report, []);
+      const sent = sendable(report, []) as Report;
       name = String(report.customerId || report.email);
-      return CALLS.report.requestSerialize({ report });
+      return CALLS.report.requestSerialize({ report: sent });
     });
     try {
       const result = await callOwner(this.#nodes, name, 'report', checked, (answer) => answer);
@@ -67,16 +67,25 @@ export class ReportClient implements ReportCalls {
 
 /**
  * Refuses values that JSON cannot carry. NaN and an invalid Date would become null, which the node takes for an absent
- * field. The node checks everything else.
+ * field. The node checks everything else. Temporal values become texts that the node reads, in a copy.
  */
-function checkValues(value: unknown, path: readonly string[]): void {
+function sendable(value: unknown, path: readonly string[]): unknown {
   const isNumeric = typeof value === 'number' || value instanceof Date;
   if (isNumeric ? !Number.isFinite(Number(value)) : ['bigint', 'function', 'symbol'].includes(typeof value))
     throw invalid(
       `the report's ${path.join('.')} must not be ${isNumeric ? shown(value) : `a ${typeof value}`}`,
     );
-  if (typeof value !== 'object' || value === null || path.length === FIELD_DEPTH_MAX) return;
-  for (const [name, inner] of Object.entries(value)) checkValues(inner, [...path, name]);
+  if (typeof value !== 'object' || value === null || path.length === FIELD_DEPTH_MAX) return value;
+  const text = timeTextOf(value, `the report's ${path.join('.')}`);
+  if (text !== undefined) return text;
+  let copy: object | undefined;
+  for (const [name, inner] of Object.entries(value)) {
+    const sent = sendable(inner, [...path, name]);
+    if (sent === inner) continue;
+    copy ??= Array.isArray(value) ? [...value] : { ...value };
+    Reflect.set(copy, name, sent);
+  }
+  return copy ?? value;
 }
 
 function notRetained(personId: string): RingfoldError {

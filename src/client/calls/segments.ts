@@ -3,7 +3,8 @@ import { CUSTOMER_STORE_SERVICE as CALLS } from '../../api/customer-store-servic
 import type * as api from '../../api/segment-calls.js';
 import { RingfoldError } from '../../core/errors.js';
 import type * as domain from '../../core/shop/segments.js';
-import { checkedId, checkText, invalid } from '../check-arguments.js';
+import type { TimeInput } from '../call-types.js';
+import { checkedId, checkText, invalid, timeTextOf } from '../check-arguments.js';
 import type {
   Segment,
   SegmentControl,
@@ -35,7 +36,11 @@ export class SegmentClient implements SegmentControl {
     this.#call = unaryCall(nodes, deadlineMs);
   }
 
-  async define(name: string, condition: domain.Condition, options: CallOptions = {}): Promise<Segment> {
+  async define(
+    name: string,
+    condition: domain.Condition<TimeInput>,
+    options: CallOptions = {},
+  ): Promise<Segment> {
     const request = () => ({ name: checkedName(name), condition: conditionText(condition) });
     return publicSegment(await this.#call(CALLS.defineSegment, options, request));
   }
@@ -96,7 +101,7 @@ export class SegmentClient implements SegmentControl {
     return reason && { segment: name, personId, isMember: reason.holds, reason: publicReason(reason) };
   }
 
-  preview(condition: domain.Condition, options: CallOptions = {}): Promise<SegmentPreview> {
+  preview(condition: domain.Condition<TimeInput>, options: CallOptions = {}): Promise<SegmentPreview> {
     return this.#call(CALLS.previewSegment, options, () => ({ condition: conditionText(condition) }));
   }
 
@@ -127,13 +132,15 @@ function checkedName(name: string): string {
 /** JSON would drop an undefined operand, and the condition would then match more than was meant. */
 function conditionText(condition: unknown): string {
   try {
-    return JSON.stringify(condition, (field, value) => {
+    return JSON.stringify(condition, function (field, value) {
       const isOptional = ['aggregate', 'within', 'where', 'sum'].includes(field);
       if (value === undefined && !isOptional)
         throw new Error(`${field === '' ? 'it' : `'${field}'`} is undefined`);
-      return value;
+      // `value` is already the result of `toJSON`, and the node cannot read that of a ZonedDateTime.
+      return timeTextOf(this[field], `the condition's '${field}'`) ?? value;
     });
   } catch (thrown) {
+    if (thrown instanceof RingfoldError) throw thrown;
     const problem =
       thrown instanceof RangeError
         ? 'is nested too deeply: put conditions side by side in one list'

@@ -3,6 +3,7 @@ import { type DeliveryDone, NO_EFFECTS, type TimerRequest } from '../../core/con
 import { LIMITS } from '../../core/limits.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { similarName } from '../../lib/text/similar-name.js';
+import type { TimeInput } from '../call-types.js';
 import { appendRequest } from '../calls/append-request.js';
 import { jsonBytes } from '../calls/json-bytes.js';
 import { valueChange } from '../calls/write-request.js';
@@ -98,7 +99,7 @@ function timerRequest(timer: NewTimer, place: string): TimerRequest {
   return { name, afterMs: Math.max(0, Math.round(afterMs)), data };
 }
 
-function dateMs(at: Date | string | number, what: string): number {
+function dateMs(at: TimeInput | number, what: string): number {
   if (typeof at !== 'number') return timeMs(at, what);
   const atMs = new Date(at).getTime();
   if (Number.isNaN(atMs)) throw invalid(`${what} must be a time in milliseconds since 1970, not ${at}`);

@@ -19,6 +19,7 @@ import { LIMITS } from '../../core/limits.js';
 import { isThenable } from '../../lib/async/is-thenable.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import { printable } from '../../lib/text/printable.js';
+import { isTemporalInstant, noInstantText, temporalTypeOf } from '../../lib/time/temporal.js';
 import { parsedJson } from '../calls/json-bytes.js';
 import {
   checkArray,
@@ -422,7 +423,10 @@ function settingsOf(name: string, options: ConsumeOptions, handler: EventHandler
 }
 
 function startOf(from: NonNullable<ConsumeOptions['from']>): ConsumerStart {
-  if (from instanceof Date) return { kind: 'time', recordedFromMs: timeMs(from, 'from') };
+  if (from instanceof Date || isTemporalInstant(from))
+    return { kind: 'time', recordedFromMs: timeMs(from, 'from') };
+  const temporalType = temporalTypeOf(from);
+  if (temporalType !== undefined) throw invalid(`from ${noInstantText(temporalType)}`);
   checkOneOf(from, ['now', 'beginning'], 'from');
   return from === 'now' ? { kind: 'now', beganAgoMs: 0 } : { kind: 'beginning' };
 }

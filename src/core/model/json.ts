@@ -1,3 +1,5 @@
+import { temporalTypeOf } from '../../lib/time/temporal.js';
+
 /** A value that can be written as JSON and read back unchanged. */
 export type JsonValue =
   null | boolean | number | string | readonly JsonValue[] | { readonly [field: string]: JsonValue };
@@ -98,5 +100,5 @@ export function isPlainObject(value: object): boolean {
 function describe(value: unknown): string {
   if (typeof value !== 'object' || value === null)
     return value === undefined ? 'undefined' : `a ${typeof value}`;
-  return `a ${value.constructor?.name || 'class instance'}`;
+  return `a ${temporalTypeOf(value) ?? (value.constructor?.name || 'class instance')}`;
 }

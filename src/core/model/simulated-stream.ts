@@ -2,6 +2,13 @@ import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { checkWholeCharacters, InexactJsonError } from '../../lib/json/exact-json.js';
 import { jsonPath } from '../../lib/json/json-path.js';
 import { MomentError, parseMoment } from '../../lib/time/moment.js';
+import {
+  noInstantText,
+  type TemporalDate,
+  type TemporalInstant,
+  temporalText,
+  temporalTypeOf,
+} from '../../lib/time/temporal.js';
 import { checkEventType } from '../check-names.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
@@ -25,8 +32,8 @@ export interface TestEvent {
   /** Schema version; default: the event's `defaultVersion`, or else the newest. */
   readonly version?: number | undefined;
   readonly metadata?: Readonly<Record<string, unknown>> | undefined;
-  /** A Date, or a text like `2026-01-31T10:15:00Z`. Default: a test's events are a second apart, from 2026-01-01 on. */
-  readonly occurredAt?: string | { getTime(): number } | undefined;
+  /** A time as the client takes it. Default: a test's events are a second apart, from 2026-01-01 on. */
+  readonly occurredAt?: string | { getTime(): number } | TemporalInstant | TemporalDate | undefined;
 }
 
 /** The customer of events that name none. */
@@ -42,8 +49,12 @@ export function testTimeMs(position: number): number {
 /** The time that an event names, if any. @throws INVALID_ARGUMENT */
 export function occurredAtMsOf({ occurredAt }: TestEvent, place: string): number | undefined {
   if (occurredAt === undefined) return undefined;
+  const text = typeof occurredAt === 'string' ? occurredAt : temporalText(occurredAt);
+  const temporalType = temporalTypeOf(occurredAt);
+  if (text === undefined && temporalType !== undefined)
+    throw new RingfoldError('INVALID_ARGUMENT', `${place}.occurredAt ${noInstantText(temporalType)}`);
   try {
-    const timeMs = (typeof occurredAt === 'string' ? parseMoment(occurredAt) : occurredAt)?.getTime?.();
+    const timeMs: number = Object(text === undefined ? occurredAt : parseMoment(text)).getTime?.();
     if (!Number.isInteger(timeMs)) throw new MomentError();
     return timeMs;
   } catch (thrown) {

@@ -6,24 +6,25 @@ export type Scalar = string | number | boolean;
 /**
  * All given comparisons must hold. Numbers, times, email addresses, phone numbers and tags are compared by meaning.
  * A time is a text: `2026-11-27` (the whole day in UTC), `2026-11-27T10:00:00Z`, `now-12h` or `today+30d`.
+ * `Time` stands for the other forms of a time that the client converts to such a text.
  *
  * @example { gte: 'now', lte: 'now+30d' } // within the next 30 days
  */
-export interface Comparison {
-  readonly eq?: Scalar;
-  readonly ne?: Scalar;
-  readonly gt?: number | string;
-  readonly gte?: number | string;
-  readonly lt?: number | string;
-  readonly lte?: number | string;
-  readonly in?: readonly Scalar[];
+export interface Comparison<Time = never> {
+  readonly eq?: Scalar | Time;
+  readonly ne?: Scalar | Time;
+  readonly gt?: number | string | Time;
+  readonly gte?: number | string | Time;
+  readonly lt?: number | string | Time;
+  readonly lte?: number | string | Time;
+  readonly in?: readonly (Scalar | Time)[];
   /** A part of a text, or an item of a list. Case is ignored. */
   readonly contains?: Scalar;
   readonly exists?: boolean;
 }
 
 /** Compares a value of the person's state. */
-export interface StateCondition extends Comparison {
+export interface StateCondition<Time = never> extends Comparison<Time> {
   /** A path, such as `spend.EUR.paidMinor`. */
   readonly state: string;
   /** Default `customer`. */
@@ -31,7 +32,7 @@ export interface StateCondition extends Comparison {
 }
 
 /** Compares the number of the person's events, or their sum. Without a comparison, one event is enough. */
-export interface EventCondition extends Comparison {
+export interface EventCondition<Time = never> extends Comparison<Time> {
   /** The type of the events. */
   readonly did: string;
   /** Default `customer`. */
@@ -39,29 +40,29 @@ export interface EventCondition extends Comparison {
   /** A duration, such as `90d`. Default: all time. */
   readonly within?: string;
   /** By a path in the event's data: a value, or a comparison. */
-  readonly where?: Readonly<Record<string, Scalar | Comparison>>;
+  readonly where?: Readonly<Record<string, Scalar | Time | Comparison<Time>>>;
   /** The path of the number to add up. Default: the events are counted. */
   readonly sum?: string;
 }
 
 /** Compares the person's net sales in minor units: each order's total, less the greater of cancelled and refunded. */
-export interface NetSalesCondition extends Comparison {
+export interface NetSalesCondition<Time = never> extends Comparison<Time> {
   /** The currency, such as `EUR`. */
   readonly netSales: string;
   /** Only orders that were placed within this duration count, such as `90d`. Default: all time. */
   readonly within?: string;
 }
 
-export type Condition =
-  | { readonly all: readonly Condition[] }
-  | { readonly any: readonly Condition[] }
-  | { readonly not: Condition }
+export type Condition<Time = never> =
+  | { readonly all: readonly Condition<Time>[] }
+  | { readonly any: readonly Condition<Time>[] }
+  | { readonly not: Condition<Time> }
   | { readonly consent: string }
   /** A person is known unless all its customers are anonymous devices. */
   | { readonly known: boolean }
-  | StateCondition
-  | EventCondition
-  | NetSalesCondition;
+  | StateCondition<Time>
+  | EventCondition<Time>
+  | NetSalesCondition<Time>;
 
 export const SEGMENT_STATUSES = ['building', 'live', 'failed'] as const;
 export type SegmentStatus = (typeof SEGMENT_STATUSES)[number];

@@ -149,6 +149,19 @@ describe('events', () => {
     given(counts, [old]).when(old).then(['none', 1]);
   });
 
+  it('take Temporal values as the client does', () => {
+    const { Temporal } = Object(globalThis);
+    const notedAt = (type: string, text: string) =>
+      given(cart).when({ type: 'noted', data: { text: 'a' }, occurredAt: Temporal[type].from(text) });
+    const notedAtMs = Date.UTC(2024, 2, 1);
+    notedAt('Instant', '2024-03-01T00:00Z').thenHas({ notedAtMs });
+    notedAt('ZonedDateTime', '2024-03-01T01:00[Europe/Berlin]').thenHas({ notedAtMs });
+    notedAt('PlainDate', '2024-03-01').thenHas({ notedAtMs });
+    expect(() => notedAt('PlainDateTime', '2024-03-01T00:00').thenRefused()).toThrow(
+      'when[0].occurredAt is a Temporal.PlainDateTime, which has no time zone',
+    );
+  });
+
   it('are a second apart unless they name a time, and can be outdated only then', () => {
     const noted = (text: string, occurredAt?: Date | string) =>
       ({ type: 'noted', data: { text }, occurredAt }) as const;

@@ -4,6 +4,7 @@ import { fieldOf, GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
 import { isDerivedId } from '../../../core/shop/sales/derived-ids.js';
 import { UNDATED_AT_MS } from '../../../core/undated-time.js';
+import { dateOf } from '../../../lib/time/temporal.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { RowStatement } from './lists/row-statement.js';
 
@@ -15,7 +16,7 @@ export function datedWithdrawals(
   if (append.aggregate !== 'customer' || append.exportedRevision !== undefined) return [];
   return append.events.flatMap(({ type, data, metadata = {}, occurredAt = UNDATED_AT_MS }) => {
     if (type !== WITHDRAWN || Object(metadata[LIST_FIELD]).asOfMs !== undefined) return [];
-    const asOfMs = new Date(occurredAt).getTime();
+    const asOfMs = dateOf(occurredAt).getTime();
     const statement = { profile: {}, consents: [consentIn({ type, data })], asOfMs, isDated: true };
     return asOfMs > UNDATED_AT_MS ? { append, statement, metadata } : [];
   });

@@ -8,6 +8,7 @@ import type {
 } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
+import { dateOf } from '../../../lib/time/temporal.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
@@ -132,7 +133,7 @@ export function asRecorded(item: AppendItem, firstRevision: bigint): RecordedEve
     version,
     data,
     metadata,
-    occurredAt: occurredAt === undefined ? recordedAt : new Date(occurredAt),
+    occurredAt: occurredAt === undefined ? recordedAt : dateOf(occurredAt),
     isTimeGiven: occurredAt !== undefined,
     recordedAt,
     appendId,

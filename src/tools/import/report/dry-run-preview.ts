@@ -1,3 +1,4 @@
+import { dateOf } from '../../../lib/time/temporal.js';
 import { type NumberedAppend, placeOf } from '../imported-append.js';
 import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
@@ -40,7 +41,7 @@ export class ImportPreview {
         customerId,
         ...(aggregate !== 'customer' && { aggregate }),
         type,
-        ...(occurredAt !== undefined && { occurredAt: new Date(occurredAt).toISOString() }),
+        ...(occurredAt !== undefined && { occurredAt: dateOf(occurredAt).toISOString() }),
         data,
         ...(metadata !== undefined && { metadata }),
       };

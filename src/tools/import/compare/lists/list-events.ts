@@ -1,6 +1,8 @@
 /** Converts between the client's events and those of the rules for lists. */
+
 import type { NewEvent, RecordedEvent } from '../../../../client/types.js';
 import type { RowEvent, StoredEvent } from '../../../../core/shop/profile/lists/list-row.js';
+import { dateOf } from '../../../../lib/time/temporal.js';
 import type { ImportedAppend } from '../../imported-append.js';
 
 export function storedEventOf({ revision, occurredAt, recordedAt, ...event }: RecordedEvent): StoredEvent {
@@ -16,7 +18,7 @@ export function rowEventsOf({ events, row }: ImportedAppend): RowEvent[] {
   return events.map(({ occurredAt, ...event }, at) => ({
     ...event,
     appendId: row?.appendIds[at],
-    occurredAtMs: occurredAt === undefined ? undefined : new Date(occurredAt).getTime(),
+    occurredAtMs: occurredAt === undefined ? undefined : dateOf(occurredAt).getTime(),
   }));
 }
 

@@ -1,6 +1,7 @@
 import type { ImportedProfileReport } from '../../../../client/report-types.js';
 import type { ProfileStatement } from '../../../../core/shop/profile/decide.js';
 import type { RowEvent } from '../../../../core/shop/profile/lists/list-row.js';
+import { dateOf } from '../../../../lib/time/temporal.js';
 import type { NumberedAppend } from '../../imported-append.js';
 
 /** The part of a row that the node decides on, after the row's appends. */
@@ -54,7 +55,7 @@ export function statementIn({
       const { given, at, source } = Object(answer);
       return { purpose, isGiven: given, atMs: at.getTime(), evidence: source };
     }),
-    asOfMs: new Date(asOf!).getTime(),
+    asOfMs: dateOf(asOf!).getTime(),
     isDated: true,
     tags: tags && { ...tags, metadata },
   };

@@ -1,7 +1,9 @@
 /** Turns the name on an imported order into a billing name. It keeps the append id that earlier releases gave it. */
+
 import { BILLED_ON_FIELD } from '../../../../core/shop/profile/billing-names.js';
 import { billingNameEvent, hasRedactedName } from '../../../../core/shop/sales/buyer-names.js';
 import type { Report } from '../../../../core/shop/sales/report.js';
+import { dateOf } from '../../../../lib/time/temporal.js';
 import type { NumberedAppend } from '../../imported-append.js';
 import { extraAppend } from './ledger-appends.js';
 import { newEventOf, type PlannedLedger } from './planned-ledger.js';
@@ -32,7 +34,7 @@ export function nameAppend(
   const needed = billingNameEvent(
     holder,
     report,
-    { name, atMs: new Date(occurredAt ?? Date.now()).getTime() },
+    { name, atMs: dateOf(occurredAt ?? Date.now()).getTime() },
     'skipped',
   );
   if (needed === undefined) return undefined;

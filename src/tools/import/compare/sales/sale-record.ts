@@ -14,6 +14,7 @@ import type { SaleSummary } from '../../../../core/shop/sales/sale-summary.js';
 import { moneyIn } from '../../../../core/shop/sales/sums.js';
 import { isKnownSource, sourceOf } from '../../../../core/shop/vendors.js';
 import { shortSha256 } from '../../../../lib/binary/sha256.js';
+import { dateOf } from '../../../../lib/time/temporal.js';
 import type { Remark } from '../../../../sources/remark.js';
 import type { Fate } from '../../append-fate.js';
 import type { NumberedAppend } from '../../imported-append.js';
@@ -63,7 +64,7 @@ export function lineOf({ appendId, events, formerData, misreading, internalId }:
     type,
     data,
     metadata: withInternalId(metadata, internalId),
-    occurredAtMs: occurredAt === undefined ? undefined : new Date(occurredAt).getTime(),
+    occurredAtMs: occurredAt === undefined ? undefined : dateOf(occurredAt).getTime(),
     misreading,
     misreadMinor: formerMinor === moneyIn(data)?.amountMinor ? undefined : formerMinor,
   };
