@@ -1,24 +1,42 @@
-import { defineAggregate, defineIndex, z } from 'ringfold/model';
+import { defineAggregate, defineIndex, type FoldedEvent, isOutdated, z } from 'ringfold/model';
 
 const plan = z.strictObject({ plan: z.string(), cents: z.int().nonnegative() });
 const none = z.strictObject({});
 
+const initial = {
+  isActive: false,
+  plan: '',
+  cents: 0,
+  // Events can arrive late, so each fact has its time, and an older event does not replace it.
+  statusAtMs: null as number | null,
+  planAtMs: null as number | null,
+};
+type Subscription = typeof initial;
+
+const withStatus = (state: Subscription, event: FoldedEvent, isActive: boolean): Subscription =>
+  isOutdated(event, state.statusAtMs) ? state : { ...state, isActive, statusAtMs: event.occurredAtMs };
+
+const withPlan = (state: Subscription, event: FoldedEvent & { data: z.infer<typeof plan> }): Subscription =>
+  isOutdated(event, state.planAtMs) ? state : { ...state, ...event.data, planAtMs: event.occurredAtMs };
+
 export const subscription = defineAggregate({
   type: 'subscription',
-  stateVersion: 1,
-  initial: { isActive: false, plan: '', cents: 0 },
+  stateVersion: 2,
+  initial,
   events: {
     started: {
       schema: plan,
       allow: ({ isActive }) => !isActive || 'the subscription has started already',
-      fold: (_, { data }) => ({ ...data, isActive: true }),
+      fold: (state, event) => withPlan(withStatus(state, event, true), event),
     },
     'plan-changed': {
       schema: plan,
-      allow: ({ isActive }) => isActive || 'the subscription is not active',
-      fold: (state, { data }) => ({ ...state, ...data }),
+      // A change from before the cancellation may arrive after it.
+      allow: ({ isActive, statusAtMs }, event) =>
+        isActive || isOutdated(event, statusAtMs) || 'the subscription is not active',
+      fold: withPlan,
     },
-    cancelled: { schema: none, fold: (state) => ({ ...state, isActive: false }) },
+    cancelled: { schema: none, fold: (state, event) => withStatus(state, event, false) },
   },
 });
 
@@ -42,7 +60,7 @@ export const invoices = defineAggregate({
 /** Monthly recurring revenue by plan. */
 export const mrr = defineIndex({
   name: 'mrr',
-  version: 1,
+  version: 2,
   of: subscription,
   amounts: ({ isActive, plan, cents }) => (isActive ? [[plan, cents]] : []),
 });

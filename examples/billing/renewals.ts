@@ -7,10 +7,8 @@ interface Period {
   number: number;
 }
 
-function startOf({ startedAt, number }: Period): Date {
-  const start = Temporal.Instant.from(startedAt).toZonedDateTimeISO('UTC');
-  return new Date(start.add({ months: number }).epochMilliseconds);
-}
+const startOf = ({ startedAt, number }: Period) =>
+  Temporal.Instant.from(startedAt).toZonedDateTimeISO('UTC').add({ months: number });
 
 const timerFor = (period: Period) => ({ name: 'renew', at: startOf(period), data: period });
 
@@ -23,7 +21,7 @@ export function renewSubscriptions(client: Client): Consumer {
     // A late renewal has the price of its own date.
     const then = await subscriptions.get(customerId, { occurredBy: occurredAt });
     if (then.status !== 'found' || !then.state.isActive) return undefined;
-    const data = { month: occurredAt.toISOString().slice(0, 7), cents: then.state.cents };
+    const data = { month: occurredAt.toPlainDate().toPlainYearMonth().toString(), cents: then.state.cents };
     const issued = { type: 'issued', data, occurredAt } satisfies TypedEvent<typeof invoices>;
     return {
       append: [{ customerId, aggregate: invoices.type, events: issued }],
@@ -42,9 +40,12 @@ export function renewSubscriptions(client: Client): Consumer {
         if (error.code !== 'RULE_REFUSED') throw error;
       },
     },
-    ({ type, occurredAt }) =>
-      type === 'cancelled'
-        ? { cancel: ['renew'] }
-        : { later: [timerFor({ startedAt: occurredAt.toISOString(), number: 0 })] },
+    async ({ customerId, revision, occurredAt }) => {
+      // A late event that a newer one has overtaken leaves the timer alone.
+      const after = await subscriptions.get(customerId, { atRevision: revision });
+      if (after.status !== 'found' || (after.state.statusAtMs ?? 0) > occurredAt.getTime()) return undefined;
+      if (!after.state.isActive) return { cancel: ['renew'] };
+      return { later: [timerFor({ startedAt: occurredAt.toISOString(), number: 0 })] };
+    },
   );
 }

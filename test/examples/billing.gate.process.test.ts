@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { connect } from '../../src/client/index.js';
+import { type Client, connect } from '../../src/client/index.js';
 import { ROOT } from '../docs/markdown.js';
 import { typeErrors } from '../docs/type-check.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -16,6 +16,54 @@ const rowsIn = (text: string) =>
     key,
     ...cells.map(Number),
   ]);
+
+async function expectLateEventsInTheirPlace(client: Client): Promise<void> {
+  const aggregate = 'subscription';
+  const dated = (type: string, occurredAt: string, plan?: string, cents?: number) => ({
+    type,
+    data: { plan, cents },
+    occurredAt,
+  });
+  const stateOf = async (customerId: string, occurredBy?: string) => {
+    const lookup = await client.get(customerId, { aggregate, occurredBy });
+    return lookup.status === 'found' && lookup.state;
+  };
+  const now = new Date();
+  const monthsAgo = (months: number, day = 1) =>
+    new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - months, day)).toISOString();
+
+  // A late plan, and a late cancellation of the earlier subscription.
+  const eve = [
+    dated('started', monthsAgo(9), 'basic', 100),
+    dated('cancelled', monthsAgo(7)),
+    dated('started', monthsAgo(3), 'basic', 100),
+    dated('plan-changed', monthsAgo(1), 'pro', 300),
+    dated('plan-changed', monthsAgo(2), 'plus', 200),
+    dated('cancelled', monthsAgo(8)),
+  ];
+  await client.append('eve', eve, { aggregate });
+  expect(await stateOf('eve')).toMatchObject({ isActive: true, plan: 'pro', cents: 300 });
+  expect(await stateOf('eve', monthsAgo(2, 15))).toMatchObject({ isActive: true, plan: 'plus' });
+  expect(await stateOf('eve', monthsAgo(8, 15))).toMatchObject({ isActive: false });
+  const invoiced = async () => {
+    const lookup = await client.get<{ centsByMonth: object }>('eve', { aggregate: 'invoices' });
+    return lookup.status === 'found' ? Object.values(lookup.state.centsByMonth) : [];
+  };
+  await expect.poll(invoiced).toEqual([100, 200, 300, 300]);
+
+  // A late plan and a late start, both from before the cancellation.
+  const fay = [
+    dated('started', monthsAgo(9), 'basic', 100),
+    dated('cancelled', monthsAgo(2)),
+    dated('plan-changed', monthsAgo(4), 'plus', 200),
+    dated('started', monthsAgo(6), 'pro', 300),
+  ];
+  await client.append('fay', fay, { aggregate });
+  expect(await stateOf('fay')).toMatchObject({ isActive: false });
+  expect(await stateOf('fay', monthsAgo(3))).toMatchObject({ isActive: true, plan: 'plus' });
+  const revenue = await client.totals('mrr', { prefix: 'p' }).toArray();
+  expect(revenue).toMatchObject([{ key: 'pro', customers: 1, sum: 300 }]);
+}
 
 it('`npm run billing` renews by timer, invoices under a rule, reports revenue and reads a past month', async () => {
   expect(JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')).scripts.billing).toBe(`node ${MAIN}`);
@@ -50,6 +98,8 @@ it('`npm run billing` renews by timer, invoices under a rule, reports revenue an
   await expect
     .poll(async () => (await client.totals('invoiced').toArray()).at(-1))
     .toMatchObject({ customers: 4, sum: 11_400 });
+
+  await expectLateEventsInTheirPlace(client);
 });
 
 it('the billing example compiles', async () => {
