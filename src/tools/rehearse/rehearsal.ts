@@ -14,6 +14,7 @@ import { authorStateVersion } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
 import { isReserved } from '../../core/reserved-names.js';
+import type { AppendTrials } from './append-trials.js';
 import { DifferenceSummary } from './difference-summary.js';
 import { type FailedEvent, StreamRehearsal, type Trials } from './stream-rehearsal.js';
 
@@ -58,7 +59,7 @@ export interface RehearsalOptions {
   client: Client;
   callOptions: CallOptions;
   model: Model;
-  trials: Trials;
+  trials: Trials & { readonly appends: AppendTrials };
   eventsPerSecond: number;
   /** Called after each batch of streams. */
   onProgress?: (tally: RehearsalTally) => void;

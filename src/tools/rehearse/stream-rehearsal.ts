@@ -4,13 +4,14 @@ import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { newestState } from '../../core/model/upgrade-state.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
-import type { AppendTrials } from './append-trials.js';
 import type { MaskTrials } from './mask-trials.js';
 import type { ViewTrials } from './view-trials.js';
 
 /** What else is tried with each stored event. */
 export interface Trials {
-  readonly appends: AppendTrials;
+  readonly appends: {
+    add(aggregate: Aggregate, state: unknown, stored: RecordedEvent, read: () => FoldedEvent): void;
+  };
   readonly masks: MaskTrials;
   readonly views: ViewTrials;
 }
