@@ -11,26 +11,25 @@ export const FEATURE_LEVEL = 13;
  * What this release's level brings, by name. Write each level as a number. Then the next release cannot move a flag along
  * by mistake, and a test tells it which flags to delete.
  */
-export const FEATURE_LEVELS = {
-  /** With a cluster key, nodes neither open nor accept a plain link. */
-  encryptedLinks: 12,
-  /** Two nodes are two voters, and a node without a zone is in the zone of its host. */
-  twoDisks: 12,
-  /** A restore adds the backup's accounts to the cluster's own. */
-  addedAccounts: 12,
-} as const;
+export const FEATURE_LEVELS = {} as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */
 export const PREVIOUS_LEVEL = FEATURE_LEVEL - 1;
 
-/** The error of a node that has found a running node below the previous level, and does not start. */
-export function olderNodeRuns(address: string, featureLevel: number): RingfoldError {
+/**
+ * The error of a node that has found a running node below the previous level, and does not start.
+ * @param featureLevel undefined if that node could not be asked, because it does not encrypt its links
+ */
+export function olderNodeRuns(address: string, featureLevel?: number): RingfoldError {
+  const found =
+    featureLevel === undefined ? 'that does not encrypt its links' : `at feature level ${featureLevel}`;
   return new RingfoldError(
     'INVALID_CONFIGURATION',
-    `the node at ${address} runs an older release at feature level ${featureLevel}, and this release can only run ` +
+    `the node at ${address} runs an older release ${found}, and this release can only run ` +
       `beside nodes at level ${PREVIOUS_LEVEL}. The cluster is unchanged, so you can start this node with the older ` +
-      'release again. To upgrade, make a backup with that release, stop all nodes, and then start them with this one',
-    { details: { address, featureLevel } },
+      `release again. If that release has level ${PREVIOUS_LEVEL}, run its \`ringfold upgrade\` first. Otherwise ` +
+      'make a backup with it, stop all nodes, and then start them with this one',
+    { details: { address, ...(featureLevel !== undefined && { featureLevel }) } },
   );
 }
 

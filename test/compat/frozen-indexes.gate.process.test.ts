@@ -4,26 +4,21 @@
  */
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js';
 import { connect } from '../../src/client/index.js';
 import { decodeCursor } from '../../src/codec/checkpoint.js';
-import { decodeCheckpoints } from '../../src/codec/derived-rows.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
-import type { CheckpointRecord } from '../../src/core/stream/checkpoints.js';
-import { keyInSlot } from '../../src/engines/postgres/stored-rows.js';
 import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
-import { latin1Text } from '../../src/lib/binary/bytes.js';
-import { kindAndSlotOf, parseDerivedKey, parseKeyRowKey, ROW_KINDS } from '../../src/partition/rows/keys.js';
 import { idOf } from '../../src/partition/views/derive-step.js';
-import type { Row } from '../../src/ports/key-value-store.js';
-import { type DiskImage, durableRows } from '../support/disk-image.js';
+import type { DiskImage } from '../support/disk-image.js';
 import { imageOf, imageOfDirectory } from '../support/left-on-disks.js';
-import { installedPostgres, PostgresServer, sql } from '../support/postgres-server.js';
+import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
 import { type NodeProcess, startRingfold, succeed } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { FILES } from './freezing/archive.js';
 import { modelFilesOf } from './freezing/shop.js';
+import { FrozenShop } from './frozen-shops.js';
 import { frozenDatabase, frozenDirectory } from './frozen-stores.js';
+import { indexesIn, rowsIn, type StoredIndex, storedIndexes } from './stored-indexes.js';
 
 const EAGER_INDEXES = ['email', 'phone', 'order', 'payment'];
 const CUSTOMERS = 12;
@@ -32,15 +27,6 @@ const PARTITIONS = 2;
 const POLL = { interval: 200 };
 
 const postgres = installedPostgres();
-
-type StoredRow = Row & { readonly partition: number };
-
-interface StoredIndex extends CheckpointRecord {
-  readonly partition: number;
-  readonly name: string;
-  /** The customers that have keys in it. */
-  readonly customerCount: number;
-}
 
 /** A node's process, and the rows that it has stored. */
 class Store {
@@ -61,45 +47,9 @@ class Store {
     this.#postgresUrl = postgresUrl;
   }
 
-  async indexes(): Promise<StoredIndex[]> {
-    if (this.#postgresUrl === undefined)
-      return indexesIn(rowsIn(await imageOf({ directory: this.#directory, process: this.node })));
-    const query = 'select partition, key, value from ringfold.rows order by partition';
-    const rows = await sql<StoredRow>(this.#postgresUrl, query);
-    return indexesIn(rows.map((row) => ({ ...row, key: keyInSlot(row.key, row.partition) })));
+  indexes(): Promise<StoredIndex[]> {
+    return storedIndexes({ directory: this.#directory, process: this.node }, this.#postgresUrl);
   }
-}
-
-function rowsIn(image: DiskImage): StoredRow[] {
-  return durableRows(image).map(([text, value]) => {
-    const key = Buffer.from(text, 'latin1');
-    return { partition: kindAndSlotOf(key).slot, key, value: storedValue(value) };
-  });
-}
-
-/** Returns each partition's indexes. */
-function indexesIn(rows: readonly StoredRow[]): StoredIndex[] {
-  const rowsOf = (kind: number) => rows.filter(({ key }) => kindAndSlotOf(key).kind === kind);
-  const customers = [
-    ...rowsOf(ROW_KINDS.customerKeys).map((row) => ({ ...row, who: latin1Text(row.key) })),
-    ...rowsOf(ROW_KINDS.eventKey).map((row) => ({ ...row, who: parseKeyRowKey(row.key).address.customerId })),
-  ];
-  return rowsOf(ROW_KINDS.keepers).flatMap(({ partition, value }) =>
-    decodeCheckpoints(value)
-      .keepers.filter(({ id }) => id.startsWith('index/'))
-      .map((record) => ({
-        ...record,
-        partition,
-        name: record.id.split('/')[1]!,
-        customerCount: new Set(
-          customers
-            .filter(
-              (row) => row.partition === partition && parseDerivedKey(row.key).checkpoint === record.number,
-            )
-            .map(({ who }) => who),
-        ).size,
-      })),
-  );
 }
 
 /** Names each index of each partition. A rebuilt index has another number. */
@@ -168,12 +118,14 @@ describe('the indexes that writes search', () => {
     expect(built.map(({ name }) => name)).toEqual(['email', 'phone', 'email', 'phone']);
     const store = await Store.start({ dataDir });
     await expectBuilt(store);
-    expect(identitiesOf(await store.indexes())).toEqual(expect.arrayContaining(identitiesOf(built)));
+    // The index `email` has had a new version since.
+    const kept = built.filter(({ name }) => name === 'phone');
+    expect(identitiesOf(await store.indexes())).toEqual(expect.arrayContaining(identitiesOf(kept)));
   });
 });
 
 /** Nothing updates a retired index, so it would keep former keys, and hold up retention. */
-it.for([6, 9])('the retired indexes of level %i are dropped without a query', async (level) => {
+it.for([6, 9, 11])('the retired indexes of level %i are dropped without a query', async (level) => {
   const { dataDir } = await frozenDirectory('shop', level);
   const currentIds = withReservedAggregates(builtInModel).indexes.map(idOf);
   const retiredIn = (image: DiskImage) =>
@@ -185,6 +137,24 @@ it.for([6, 9])('the retired indexes of level %i are dropped without a query', as
   await expect
     .poll(async () => retiredIn(await imageOf({ directory: dataDir, process: node })), POLL)
     .toEqual([]);
+});
+
+it('an order waits for the indexes that level 11 has only in an old version, and is not stored twice', async () => {
+  const { dataDir, record } = await frozenDirectory('shop', 11);
+  const stored = indexesIn(rowsIn(await imageOfDirectory(dataDir)));
+  const currentIds = builtInModel.indexes.map(idOf);
+  const outdated = stored.filter(({ id }) => !currentIds.includes(id)).map(({ name }) => name);
+  expect(outdated).toEqual(expect.arrayContaining(['email', 'order', 'payment']));
+
+  const { client } = await new FrozenShop(11, record).open({ dataDir });
+  const order = { id: 'T-1', currency: 'EUR', totalMinor: 250, itemCount: 1 };
+  const [reported, found] = await Promise.all([
+    client.report({ source: 'till', email: 'ana@example.com', asOf: new Date(), order }),
+    client.find('email', 'ana@example.com').toArray(),
+  ]);
+  expect(reported.customerId).toBe('ana-at-the-till');
+  expect(reported.events.map(({ type }) => type)).not.toContain('order-placed');
+  expect(found).toMatchObject([{ customerId: 'ana' }]);
 });
 
 describe.runIf(postgres)('on PostgreSQL, the indexes that writes search', () => {

@@ -1,18 +1,16 @@
 import { expect, it } from 'vitest';
-import { findingsOf } from '../../src/cli/status/findings.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { Release, ReleasedHosts } from '../support/releases.js';
 import { runRingfold } from '../support/ringfold-process.js';
-import { patiently, waitUntil } from '../support/wait-until.js';
+import { patiently } from '../support/wait-until.js';
 
 const KEY = Buffer.alloc(32, 7).toString('base64');
-const ADVICE = 'Stop that node, and start it with the new release';
 
 const release = await Release.build();
 
 it.runIf(release)(
-  'a node that has missed the upgrade gets links only with the new release',
+  'a node that has missed the upgrade stops, and returns with the new release',
   async () => {
     const hosts = new ReleasedHosts(release!);
     const cluster = await LocalCluster.start(3, { hosts, args: ['--gossip-key', KEY], partitionCount: 4 });
@@ -26,17 +24,13 @@ it.runIf(release)(
     const tag = (name: string) => [{ type: 'tagged', data: { tag: name } }];
 
     hosts.choose(away.number, 'released');
-    await away.restart();
-    for (const { process } of [first, away])
-      await waitUntil(() => process.log().includes(ADVICE), 'the advice');
-    await expect(away.client.append('ada', tag('refused'), { deadlineMs: 2000 })).rejects.toThrow();
+    const start = away.restart().then(async () => (await away.process.ended).stderr, String);
+    expect(await start).toContain(`upgraded to feature level ${FEATURE_LEVEL}`);
     await patiently(() => first.client.append('ada', tag('stored')));
-    await waitUntil(async () => {
-      const findings = findingsOf(await cluster.status(first));
-      return findings.some(({ message }) => /missed the upgrade.*start it with the new one/.test(message));
-    }, 'the finding');
 
-    await hosts.replace(cluster, away, 'new');
+    hosts.choose(away.number, 'new');
+    await away.restart();
+    await cluster.settled();
     expect(await away.client.featureLevel()).toBe(FEATURE_LEVEL);
     expect(await away.client.get('ada')).toMatchObject({ status: 'found', revision: 0n });
   },

@@ -9,18 +9,7 @@ export function pagesWithPrograms({ root }: Release): { page: string; blocks: Co
   return ['docs/tutorial.md', ...guides.map((name) => `docs/guides/${name}`)]
     .map((page) => ({
       page,
-      blocks: codeBlocksIn(afterUpgradeSteps(readFileSync(join(root, page), 'utf8'))),
+      blocks: codeBlocksIn(readFileSync(join(root, page), 'utf8')),
     }))
     .filter(({ blocks }) => blocks.some(({ language }) => /^[jt]s$/.test(language)));
-}
-
-/** Takes the changelog's step for a program that uses addresses as ids. The backup then also has the identifiers. A list of members has gained a last column. */
-function afterUpgradeSteps(page: string): string {
-  return page
-    .replaceAll('npx ringfold import orders.csv\n', 'npx ringfold import orders.csv --customer-id Email\n')
-    .replaceAll('27 events and 0 values', '… events and 0 values')
-    .replaceAll(
-      'person,name,email,customers\nco-acme,Acme Robotics,,co-acme\n',
-      'person,name,email,customers,phone\nco-acme,Acme Robotics,,co-acme,\n',
-    );
 }

@@ -12,9 +12,10 @@ import { runRingfold } from '../support/ringfold-process.js';
 import { times } from '../support/thorough.js';
 import { ToldEvents } from '../support/told-events.js';
 import { waitUntil } from '../support/wait-until.js';
+import { BillingLoad, releasedBillingModel } from './billing-load.js';
+import { storedIndexes } from './stored-indexes.js';
 import { turnTakingClient } from './turn-taking-client.js';
 
-/** With a key, the links between the two releases are plain, and all others are encrypted. */
 const KEY = Buffer.alloc(32, 7).toString('base64');
 const CUSTOMERS = 40;
 const CALLERS = 8;
@@ -29,6 +30,7 @@ const CALLS_BETWEEN = times(50, 3000);
 const WHOLE_ROLLBACKS = times(0, 3);
 /** A removal has no id to be known by, so no client repeats it when its node stops before the answer. */
 const UNREPEATABLE = /^remove .* whether the removal was done is unknown/;
+const INDEXES = ['mrr', 'invoiced', 'email', 'order', 'payment'];
 const TIMEOUT_MS = times(600_000, 1_800_000);
 
 const release = await Release.build();
@@ -43,15 +45,16 @@ describe.runIf(release)(
     it.runIf(postgres)('on PostgreSQL', async () => {
       const server = await PostgresServer.start(postgres!);
       onTestFinished(() => server.stop());
-      await rollNodes(['--postgres', server.url], `level ${FEATURE_LEVEL}`);
+      await rollNodes(['--postgres', server.url], `level ${FEATURE_LEVEL}`, server.url);
     });
   },
 );
 
 /** @param refusal what the release says when it is started after `ringfold upgrade` */
-async function rollNodes(args: readonly string[], refusal: string): Promise<void> {
+async function rollNodes(args: readonly string[], refusal: string, postgresUrl?: string): Promise<void> {
   const hosts = new ReleasedHosts(release!);
-  const cluster = await LocalCluster.start(3, { hosts, args });
+  const model = await releasedBillingModel(release!);
+  const cluster = await LocalCluster.start(3, { hosts, args: [...args, '--model', model] });
   const addresses = cluster.nodes.map(({ process }) => process.address);
   await using released = (await release!.client()).connect({ addresses });
   await using current = connect({ addresses });
@@ -72,6 +75,22 @@ async function rollNodes(args: readonly string[], refusal: string): Promise<void
   const subscriber = await ToldEvents.begin({ ...told, from: 'beginning' });
   const reader = new Reader(client, customerIds);
   await using orders = new OrderLoad(released, ORDERS_APART_MS);
+  await using billing = await BillingLoad.start(client, ORDERS_APART_MS);
+
+  /** A rebuilt index has another number. */
+  const indexNumbers = async () => {
+    const stored = await storedIndexes(cluster.nodes[0]!, postgresUrl);
+    return Map.groupBy(
+      new Set(stored.map(({ id, number }) => `${id} ${number}`)),
+      (text) => text.split(' ')[0]!,
+    );
+  };
+  const hasIndexes = async () => {
+    const names = (await storedIndexes(cluster.nodes[0]!, postgresUrl)).map(({ name }) => name);
+    return INDEXES.every((name) => names.filter((one) => one === name).length >= cluster.partitionCount);
+  };
+  await expect.poll(hasIndexes, { interval: 300 }).toBe(true);
+  const numbersBefore = await indexNumbers();
 
   const roll = async (build: 'released' | 'new', nodes = cluster.nodes) => {
     for (const node of nodes) {
@@ -83,13 +102,6 @@ async function rollNodes(args: readonly string[], refusal: string): Promise<void
   };
   const upgrade = (...words: string[]) =>
     runRingfold('upgrade', '--json', '--control', cluster.nodes[1]!.process.controlAddress, ...words);
-
-  // The release would ignore `occurredBy`, and answer with the current state.
-  const newReads = () => [
-    current.get('nobody', { occurredBy: '2026-03-31' }),
-    current.totals('tag', 'none').toArray(),
-  ];
-  await Promise.all(newReads().map((read) => expect(read).rejects.toThrow('run `ringfold upgrade`')));
 
   const first = cluster.nodes[0]!;
   await roll('new');
@@ -109,9 +121,10 @@ async function rollNodes(args: readonly string[], refusal: string): Promise<void
   await expect.poll(() => released.featureLevel()).toBe(FEATURE_LEVEL);
   await roll('new', cluster.nodes.slice(-times(1, 3)));
 
-  expect(await Promise.all(newReads())).toMatchObject([{ status: 'not_found' }, []]);
-
   await orders.check();
+  await billing.check();
+  const numbersAfter = await indexNumbers();
+  for (const [id, numbers] of numbersBefore) expect(numbersAfter.get(id)?.sort(), id).toEqual(numbers.sort());
   await load.stop();
   await reader.stop();
   const failures = load.failures.filter((failure) => !UNREPEATABLE.test(failure));

@@ -17,18 +17,14 @@ const ADVICE =
   'OTHER_REFUSALS, and a use that names no flag in WITHOUT_FLAG. The numbers below are the sums of these lists';
 
 /** Below the flag's level, these uses keep an old behaviour. */
-const OLD_BEHAVIOURS: UsesByFlag = {
-  addedAccounts: 1,
-  encryptedLinks: 1,
-  twoDisks: 2,
-};
+const OLD_BEHAVIOURS: UsesByFlag = {};
 
 /** These uses refuse, through a table or with an error of their own. */
 const OTHER_REFUSALS: UsesByFlag = {};
 
 /** By file: uses that name no flag, such as a comparison with a parameter, a constant or another node's level. */
 const WITHOUT_FLAG = {
-  'apply-command.ts': 7,
+  'apply-command.ts': 8,
   'cluster-membership.ts': 2,
   'cluster-status.ts': 1,
   'coordinator.ts': 1,
@@ -41,6 +37,7 @@ const WITHOUT_FLAG = {
   'node.ts': 1,
   'old-cluster.ts': 1,
   'older-command.ts': 1,
+  'placement.ts': 1,
   'postgres-admin.ts': 2,
   'postgres-catalog.ts': 2,
   'postgres-engine.ts': 1,

@@ -331,7 +331,7 @@ class Simulation {
 
   /**
    * Whether a partition can have a single replica: on one node, before the others have joined, or on two nodes after a
-   * split or a drain. Before the upgrade two nodes have one voter, and a new partition starts with the voters alone.
+   * split or a drain. A new partition starts with the voters alone.
    */
   get hasLoneReplicas(): boolean {
     const { nodeCount, beginsWhole, intervals, drainsSmallClusters = false } = this.profile;

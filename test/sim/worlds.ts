@@ -196,7 +196,7 @@ export function joiningInCuts(profile: FaultProfile): FaultProfile {
   };
 }
 
-/** Two nodes, which need each other from level 12 on, with the faults that the seed drew. */
+/** Two nodes, which need each other, with the faults that the seed drew. */
 export function twoNodes(profile: FaultProfile): FaultProfile {
   return { ...profile, nodeCount: 2, founderCount: 2, outageMsMean: Math.min(profile.outageMsMean, 150) };
 }

@@ -232,10 +232,7 @@ export class MemoryCluster implements AsyncDisposable {
       const leader = this.leaderOf(partition);
       if (leader === undefined) return `partition ${partition} has no leader`;
       const { raft } = raftOf(leader.node).groups.replicas.get(groupOf(partition))!.log!;
-      const wanted = votersOf(
-        raftOf(leader.node).placement.current[partition] ?? [],
-        leader.node.record!.featureLevel,
-      );
+      const wanted = votersOf(raftOf(leader.node).placement.current[partition] ?? []);
       for (const role of ['voter', 'learner'] as const) {
         const there = raft.configuration.replicas.filter((one) => one.role === role);
         const placed = there.map(({ nodeId }) => nodeId).sort();

@@ -60,11 +60,6 @@ function formatOf(text: string): number | undefined {
   }
 }
 
-/** Returns the feature level that `raiseFormat` has marked the directory with. */
-export async function readFormat({ identityFile }: DataDirectoryLayout): Promise<number> {
-  return formatOf((await readOrUndefined(identityFile)) ?? '') ?? DIRECTORY_FORMAT;
-}
-
 export async function readOrUndefined(file: string): Promise<string | undefined> {
   try {
     return await readFile(file, 'utf8');

@@ -29,7 +29,7 @@ import { directoryError, missingStore } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
 import { diskReadCounter } from './disk-read-counter.js';
 import { HeldFiles } from './held-files.js';
-import { ensureIdentity, raiseFormat, readFormat, readOrUndefined } from './identity-file.js';
+import { ensureIdentity, raiseFormat, readOrUndefined } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
 import { makeStoresPrivate } from './private-stores.js';
 import { recoveryCopiesIn } from './recovery-copies.js';
@@ -52,8 +52,6 @@ export interface OpenDataDirectory {
   markSuspect: (failure: RingfoldError) => Promise<void>;
   /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
-  /** The level that the directory was marked with when it was opened. */
-  markedLevel?: number;
   /** Releases the directory's lock. Call it after closing the storage. */
   release: () => Promise<void>;
 }
@@ -119,7 +117,6 @@ async function open(root: string, storeCacheBytes: number, logger?: Logger): Pro
         Promise.reject(directoryError(root, thrown)),
       );
     return guarded(held, {
-      markedLevel: await readFormat(layout),
       storage: await openStore(),
       reopen: () =>
         shrinkManifest(layout.store).then(openStore, (thrown) =>

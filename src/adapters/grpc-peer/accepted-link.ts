@@ -5,7 +5,6 @@ import type { PeerHandlers } from '../../ports/peer-transport.js';
 import { IncomingCalls } from './calls/incoming-calls.js';
 import { AcceptorHandshake } from './handshake/acceptor-handshake.js';
 import { type Established, mayTalk, type Wire } from './handshake/identity.js';
-import { checkWire } from './handshake/plain-links.js';
 import { HandshakeRefusal, PROTOCOL } from './handshake/refusal.js';
 import type { LinkEnvironment } from './link-environment.js';
 import { type LinkFailure, linkFailureOf } from './link-failure.js';
@@ -27,7 +26,6 @@ export class AcceptedLink {
   /** `host:port` of the other side's socket. */
   readonly remote: string;
   private readonly stream: Stream;
-  private readonly wire: Wire;
   private readonly environment: LinkEnvironment;
   private readonly handlers: PeerHandlers;
   private readonly events: AcceptedLinkEvents;
@@ -48,19 +46,12 @@ export class AcceptedLink {
     events: AcceptedLinkEvents,
   ) {
     this.stream = stream;
-    this.wire = wire;
     this.remote = stream.getPeer();
     this.environment = environment;
     this.handlers = handlers;
     this.events = events;
     this.queue = new PacketQueue(environment.bounds);
     this.writer = new LinkWriter(this.queue, environment.clock, (message, onTaken) => {
-      try {
-        this.checkWire();
-      } catch (thrown) {
-        this.fail(thrown);
-        return;
-      }
       this.stream.write(message, onTaken);
     });
     this.handshake = new AcceptorHandshake(environment.identity, wire, (greeting) =>
@@ -135,12 +126,7 @@ export class AcceptedLink {
 
   private continueWith(reader: LinkReader, bytes: Buffer): void {
     this.checkCluster();
-    this.checkWire();
     reader.read(bytes, this.take);
-  }
-
-  private checkWire(): void {
-    if (this.other !== undefined) checkWire(this.environment.identity, this.wire, this.other);
   }
 
   /** Throws if this node has joined a cluster since the handshake, and the other node belongs to a different one. */

@@ -36,7 +36,7 @@ import { ThrottledWarnings } from './throttled-warnings.js';
 export interface GrpcPeerTransportOptions {
   /** `host:port`; port 0 lets the system choose. */
   listen: string;
-  self: Pick<LinkIdentity, 'nodeId' | 'clusterId' | 'featureLevel' | 'admitsPreviousRelease'>;
+  self: Pick<LinkIdentity, 'nodeId' | 'clusterId' | 'admitsPreviousRelease'>;
   /**
    * The cluster's keys, 32 bytes each. The first is used, and all are accepted. They encrypt the links, unless `tls`
    * does. Without either, links are plain and every caller is trusted.
@@ -142,7 +142,6 @@ function environmentOf(options: GrpcPeerTransportOptions): LinkEnvironment {
     identity: {
       nodeId: self.nodeId,
       clusterId: self.clusterId,
-      featureLevel: self.featureLevel,
       admitsPreviousRelease: self.admitsPreviousRelease,
       keys: new ClusterKeys(keys),
       random,

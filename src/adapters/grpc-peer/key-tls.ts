@@ -63,15 +63,10 @@ export function keyTlsAcceptor(keys: ClusterKeys, events: KeyTlsEvents): (socket
   return (socket) => server.emit('connection', socket);
 }
 
-export interface KeyTlsFailure extends LinkFailure {
-  /** The other side did not answer in TLS, as a node of the previous release would not. */
-  readonly mayBePlain: boolean;
-}
-
 /** One attempt to open a connection with the key. It keeps the cause of a failure, which grpc-js reduces to a text. */
 export class KeyTlsOpener {
   readonly credentials: ChannelCredentials;
-  #failure: KeyTlsFailure | undefined;
+  #failure: LinkFailure | undefined;
   readonly #key: ClusterKey;
   /** A host name can have several addresses, which grpc-js tries side by side. */
   readonly #unfinished = new Set<TLSSocket>();
@@ -89,7 +84,7 @@ export class KeyTlsOpener {
   }
 
   /** Undefined unless the TLS handshake has failed. */
-  get failure(): KeyTlsFailure | undefined {
+  get failure(): LinkFailure | undefined {
     return this.#failure;
   }
 
@@ -119,18 +114,19 @@ export class KeyTlsOpener {
   }
 }
 
-function failureOf({ code = '' }: NodeJS.ErrnoException, socket: TLSSocket): KeyTlsFailure | undefined {
+function failureOf({ code = '' }: NodeJS.ErrnoException, socket: TLSSocket): LinkFailure | undefined {
   if (socket.authorizationError) {
     const message = `it shows a certificate in place of the cluster key. ${MIXED_TLS_ADVICE}`;
-    return { reason: 'key', message, mayBePlain: false };
+    return { reason: 'key', message };
   }
   if (code.includes('_ALERT_')) {
     const message = "it does not accept this node's cluster key. Set the same --gossip-key on all nodes";
-    return { reason: 'key', message, mayBePlain: false };
+    return { reason: 'key', message };
   }
   if (!/^(ERR_SSL_|ECONNRESET|EPIPE)/.test(code)) return undefined;
   const message =
-    'it does not answer in TLS. If it runs the previous release, start it with this one. ' +
+    'it does not answer in TLS. If it runs an older release, start it with this one. ' +
     'If it has no cluster key, set --gossip-key';
-  return { reason: 'broken', message, mayBePlain: true };
+  // A connection that is only closed shows nothing about the other side, which may be a proxy or a stopping node.
+  return { reason: code.startsWith('ERR_SSL_') ? 'unencrypted' : 'broken', message };
 }

@@ -14,7 +14,7 @@ export interface LinkEnvironment {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly warnings: ThrottledWarnings;
-  /** What this node's links run over. With `key`, a link to the previous release is plain. */
+  /** What this node's links run over. */
   readonly wire: Wire;
   readonly tls?: TlsSource;
   /** These two serve every wire but `key`. */

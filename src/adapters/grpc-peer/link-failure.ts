@@ -4,7 +4,7 @@ import { LinkViolation } from './message-assembler.js';
 
 /** Why one side has to end a link. */
 export interface LinkFailure {
-  /** The cause as a code for programs: one of the values of `RefusalReason`. */
+  /** The cause as a code for programs: one of the values of `RefusalReason`, `broken` or `unencrypted`. */
   readonly reason: string;
   readonly message: string;
 }

@@ -7,9 +7,8 @@ import { grpcTarget } from '../../lib/network/grpc-target.js';
 import type { Cancel } from '../../ports/clock.js';
 import { OutgoingCalls } from './calls/outgoing-calls.js';
 import { asIs, PEER_CHANNEL_OPTIONS } from './grpc-options.js';
-import type { Established, Wire } from './handshake/identity.js';
+import type { Established } from './handshake/identity.js';
 import { OpenerHandshake } from './handshake/opener-handshake.js';
-import { allowsPlainLinks, checkWire } from './handshake/plain-links.js';
 import { KeyTlsOpener } from './key-tls.js';
 import type { LinkEnvironment } from './link-environment.js';
 import { linkFailureOf } from './link-failure.js';
@@ -42,7 +41,6 @@ export class OutgoingLink {
   private readonly onOver: (outcome: LinkOutcome, link: OutgoingLink) => void;
   private readonly queue: PacketQueue;
   private readonly writer: LinkWriter;
-  private wire: Wire;
   private keyTls: KeyTlsOpener | undefined;
   private client: Client | undefined;
   private stream: ClientDuplexStream<Buffer, Buffer> | undefined;
@@ -63,16 +61,9 @@ export class OutgoingLink {
     this.target = target;
     this.environment = environment;
     this.onOver = onOver;
-    this.wire = environment.wire;
     const { clock, bounds } = environment;
     this.queue = new PacketQueue(bounds);
     this.writer = new LinkWriter(this.queue, clock, (message, onTaken) => {
-      try {
-        this.checkWire();
-      } catch (thrown) {
-        this.fail(thrown);
-        return;
-      }
       this.stream?.write(message, onTaken);
     });
     this.calls = new OutgoingCalls({
@@ -138,52 +129,33 @@ export class OutgoingLink {
   }
 
   private openStream(): void {
-    const { environment, target, wire } = this;
-    const { identity } = environment;
+    const { environment, target } = this;
+    const { identity, wire } = environment;
     this.keyTls = wire === 'key' ? new KeyTlsOpener(identity.keys.used!) : undefined;
     const credentials = this.keyTls?.credentials ?? environment.channelCredentials;
     this.client = new Client(grpcTarget(target.address), credentials, PEER_CHANNEL_OPTIONS);
     this.handshake = new OpenerHandshake(identity, wire, target.nodeId, target.carriesFrames);
     const stream = this.client.makeBidiStreamRequest(PEER_LINK_PATH, asIs, asIs, new Metadata(), {});
-    const onEnd = (message: string) => {
-      if (this.stream === stream) this.streamEnded(message);
-    };
     this.stream = stream;
     stream.on('data', (bytes: Buffer) => this.receive(bytes));
-    stream.on('error', (error: ServiceError) => onEnd(error.details));
-    stream.on('end', () => onEnd('the other side ended it'));
+    stream.on('error', (error: ServiceError) => this.streamEnded(error.details));
+    stream.on('end', () => this.streamEnded('the other side ended it'));
     stream.write(this.handshake.hello);
   }
 
   private streamEnded(message: string): void {
-    if (this.isOver) return;
     const failure = this.established === undefined ? this.keyTls?.failure : undefined;
-    if (failure?.mayBePlain && allowsPlainLinks(this.environment.identity)) {
-      this.disconnect();
-      this.wire = 'plain';
-      this.openStream();
-    } else this.finish(failure?.message ?? message, failure?.reason ?? 'broken');
-  }
-
-  private disconnect(): void {
-    this.stream?.cancel();
-    this.client?.close();
-    this.keyTls?.close();
+    this.finish(failure?.message ?? message, failure?.reason ?? 'broken');
   }
 
   private receive(bytes: Buffer): void {
     if (this.isOver) return;
     try {
-      this.checkWire();
       if (this.reader === undefined) this.continueHandshake(bytes);
       else this.reader.read(bytes, (message) => this.calls.receive(message));
     } catch (thrown) {
       this.fail(thrown);
     }
-  }
-
-  private checkWire(): void {
-    if (this.established !== undefined) checkWire(this.environment.identity, this.wire, this.established);
   }
 
   private continueHandshake(bytes: Buffer): void {
@@ -214,7 +186,9 @@ export class OutgoingLink {
     this.cancelTimer?.();
     this.cancelIdleTimer?.();
     this.writer.close();
-    this.disconnect();
+    this.stream?.cancel();
+    this.client?.close();
+    this.keyTls?.close();
     const text = `no connection to ${describeTarget(this.target)}: ${peerConnectionFailure(message, this.environment.tls)}`;
     const { nodeId, address } = this.target;
     // Two endings are expected and need no warning: a deliberate close, and no node answering at a bare address.

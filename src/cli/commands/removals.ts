@@ -31,7 +31,6 @@ like a backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {
   const { removalLines } = await import('../../tools/backup/removals/removal-list-file.js');
-  const lines = removalLines(admin, session.callOptions, (message) => session.notes.prose(message));
-  for await (const line of lines) await session.out.line(line);
+  for await (const line of removalLines(admin, session.callOptions)) await session.out.line(line);
   return EXIT.ok;
 }

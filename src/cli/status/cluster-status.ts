@@ -79,7 +79,7 @@ export async function askClusterStatus(source: StatusSource): Promise<ClusterSta
   return { ...status, members: await Promise.all(members) };
 }
 
-/** A node of the previous release gets no link after the upgrade, so it can neither learn of it nor report its release. */
+/** A node below the previous level may get no link after the upgrade, so it can neither learn of it nor report its release. */
 async function hasMissedUpgrade(
   { member, node }: MemberStatusView,
   { featureLevel }: ClusterStatus,

@@ -4,7 +4,7 @@ import { type ClusterStatus, unsteadyIdsOf } from './cluster-status.js';
 import type { Finding } from './finding.js';
 
 const MISSED_UPGRADE =
-  'it is cut off, and has missed the upgrade. If it runs the previous release, start it with the new one. ' +
+  'it is cut off, and has missed the upgrade. If it runs an older release, start it with the new one. ' +
   'Otherwise check the network between the peer ports';
 
 /** Nodes that run but cannot do their work, and nodes that fail again and again. */

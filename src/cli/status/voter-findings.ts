@@ -71,11 +71,11 @@ export function voters(status: ClusterStatus): Finding[] {
 }
 
 /** A drain that would leave two voters waits until both of them run. */
-function waitingDrain({ members, replicationFactor, featureLevel }: ClusterStatus): Finding[] {
+function waitingDrain({ members, replicationFactor }: ClusterStatus): Finding[] {
   const staying = members.filter(({ member }) => member.status === 'active' || member.status === 'dead');
   const draining = members.find(({ member }) => member.status === 'draining' && member.replicas > 0);
   const missing = staying.find((view) => !isThere(view));
-  const voterCount = voterCountOf(Math.min(staying.length, replicationFactor), featureLevel);
+  const voterCount = voterCountOf(Math.min(staying.length, replicationFactor));
   if (voterCount !== 2 || draining === undefined || missing === undefined) return [];
   const message =
     `the drain of node ${shortId(draining.member.nodeId)} waits for node ${shortId(missing.member.nodeId)}, ` +
@@ -84,9 +84,9 @@ function waitingDrain({ members, replicationFactor, featureLevel }: ClusterStatu
 }
 
 /** The most voters that the active members can hold. */
-function votersPossible({ members, replicationFactor, featureLevel }: ClusterStatus): number {
+function votersPossible({ members, replicationFactor }: ClusterStatus): number {
   const active = members.filter(({ member }) => member.status === 'active').length;
-  return voterCountOf(Math.min(active, replicationFactor), featureLevel);
+  return voterCountOf(Math.min(active, replicationFactor));
 }
 
 /**

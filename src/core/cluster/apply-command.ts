@@ -3,7 +3,6 @@ import type { AccessCommand } from '../access/access-admin.js';
 import { addableAccounts, changedAccounts, restoredAccounts } from '../access/change-accounts.js';
 import { changedSessions, endsAllSessions, type SessionCommand } from '../access/session-record.js';
 import { RingfoldError } from '../errors.js';
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import { equalKeyRanges } from '../key-range.js';
 import { shortId } from '../short-id.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
@@ -11,6 +10,9 @@ import { whatIsWrongWith } from './check-command.js';
 import type { ClusterRecord, Member, MemberStatus } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
 import { hasNewFolds, withNewFolds } from './recorded-folds.js';
+
+/** From this level on, a restore adds the backup's accounts. Older logs are replayed, and must give the same record. */
+const ADDED_ACCOUNTS_LEVEL = 12;
 
 export type ClusterCommandOutcome =
   /** The command was accepted, even if it changed nothing. */
@@ -159,8 +161,7 @@ function withRestore(
   if (record.restore?.restoreId === restoreId) return record;
   const hasTakenAccounts = record.accounts.length === 0 && given.length > 0;
   try {
-    const mayAdd =
-      !hasTakenAccounts && given.length > 0 && record.featureLevel >= FEATURE_LEVELS.addedAccounts;
+    const mayAdd = !hasTakenAccounts && given.length > 0 && record.featureLevel >= ADDED_ACCOUNTS_LEVEL;
     const added = mayAdd ? addableAccounts(record.accounts, given) : [];
     const accounts = hasTakenAccounts ? restoredAccounts(given) : [...record.accounts, ...added].sort(byName);
     // Restored accounts must not revive sessions. The next sign-in creates a new key.

@@ -12,7 +12,7 @@ import { zoneOf } from './zones.js';
  * never reduces the number of votes.
  */
 export function clusterGroupPlacement(record: ClusterRecord): WantedReplicas {
-  const members = record.members.map((member) => ({ ...member, zone: zoneOf(member, record.featureLevel) }));
+  const members = record.members.map((member) => ({ ...member, zone: zoneOf(member) }));
   const active = members.filter((member) => member.status === 'active');
   const dead = members.filter((member) => member.status === 'dead');
   const count = active.length === 0 ? 0 : voterCount(record, [...active, ...dead]);
@@ -25,8 +25,7 @@ export function clusterGroupPlacement(record: ClusterRecord): WantedReplicas {
 }
 
 function voterCount(record: ClusterRecord, members: readonly Member[]): number {
-  if (members.length < 3)
-    return voterCountOf(Math.min(members.length, record.replicationFactor), record.featureLevel);
+  if (members.length < 3) return voterCountOf(Math.min(members.length, record.replicationFactor));
   return members.length < 5 || areThreeSafer(record, members) ? 3 : 5;
 }
 

@@ -9,7 +9,6 @@
  *
  * The placement does not remember earlier positions, because they would have to be part of the replicated record.
  */
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';
 import { assignReplicas, type Preferences } from './assign-replicas.js';
@@ -31,6 +30,9 @@ export interface WantedReplicas {
   readonly learners: readonly string[];
 }
 
+/** An older record places replicas without regard to hosts. They move at `ringfold upgrade`, which checks for room. */
+const HOST_ZONES_LEVEL = 12;
+
 /** No node holds or leads more than this multiple of the average, rounded up, unless the zones require it. */
 const LOAD_MAX = 1.25;
 
@@ -50,7 +52,7 @@ export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placemen
   const replicaCount = Math.min(record.replicationFactor, nodes.length);
   const partitionCount = record.partitions.length;
   const preferences = preferencesOf(record, nodes, makeRing);
-  const zones = zoneNumbers(nodes, record.featureLevel);
+  const zones = zoneNumbers(nodes, record.featureLevel >= HOST_ZONES_LEVEL);
   const replicas = assignReplicas({
     partitionCount,
     preferences,
@@ -88,10 +90,7 @@ function moved(nodeIds: readonly string[], partition: number, { moves, members }
  */
 function keptPlaces(record: ClusterRecord, activeCount: number): string[] {
   const dead = record.members.filter(({ status }) => status === 'dead').sort(byNodeId);
-  const voters = voterCountOf(
-    Math.min(record.replicationFactor, activeCount + dead.length),
-    record.featureLevel,
-  );
+  const voters = voterCountOf(Math.min(record.replicationFactor, activeCount + dead.length));
   return dead.slice(0, Math.max(0, voters - activeCount)).map(({ nodeId }) => nodeId);
 }
 
@@ -103,8 +102,8 @@ function byNodeId(one: Member, other: Member): number {
  * Returns how many of a group's replicas vote. An even number of voters tolerates no more failures than one fewer, and
  * spreads worse over zones. Two replicas both vote all the same, because one voter acknowledges from one disk.
  */
-export function voterCountOf(replicaCount: number, featureLevel: number): number {
-  if (replicaCount === 2 && featureLevel >= FEATURE_LEVELS.twoDisks) return 2;
+export function voterCountOf(replicaCount: number): number {
+  if (replicaCount === 2) return 2;
   return replicaCount % 2 === 1 ? replicaCount : Math.max(0, replicaCount - 1);
 }
 
@@ -131,8 +130,8 @@ export function loadMax(total: number, nodeCount: number): number {
   return Math.ceil((total * LOAD_MAX) / nodeCount);
 }
 
-export function votersOf(placement: PartitionPlacement, featureLevel: number): WantedReplicas {
-  const count = voterCountOf(placement.length, featureLevel);
+export function votersOf(placement: PartitionPlacement): WantedReplicas {
+  const count = voterCountOf(placement.length);
   return { voters: placement.slice(0, count), learners: placement.slice(count) };
 }
 
@@ -147,10 +146,10 @@ function preferencesOf(record: ClusterRecord, nodes: readonly Member[], makeRing
 }
 
 /** Returns the zone number of each node. */
-function zoneNumbers(nodes: readonly Member[], featureLevel: number): number[] {
+function zoneNumbers(nodes: readonly Member[], areHostsZones: boolean): number[] {
   const numbers = new Map<string, number>();
   return nodes.map((node) => {
-    const name = zoneOf(node, featureLevel);
+    const name = areHostsZones || node.zone !== '' ? zoneOf(node) : node.nodeId;
     const number = numbers.get(name) ?? numbers.size;
     numbers.set(name, number);
     return number;

@@ -1,5 +1,4 @@
 import { splitHostPort } from '../../lib/network/host-port.js';
-import { FEATURE_LEVELS } from '../feature-levels.js';
 import type { Member } from './cluster-record.js';
 
 type PlacedMember = Pick<Member, 'nodeId' | 'zone' | 'addresses'>;
@@ -8,9 +7,9 @@ type PlacedMember = Pick<Member, 'nodeId' | 'zone' | 'addresses'>;
  * Names the nodes that can fail together with a member, such as `zone 'rack-7'` or `host 10.0.0.1`. A founder has no
  * address in the first record, and is alone in its zone until it has.
  */
-export function zoneOf(member: PlacedMember, featureLevel: number): string {
+export function zoneOf(member: PlacedMember): string {
   if (member.zone !== '') return `zone '${member.zone}'`;
-  const host = featureLevel >= FEATURE_LEVELS.twoDisks ? hostOf(member) : undefined;
+  const host = hostOf(member);
   return host === undefined ? `node ${member.nodeId}` : `host ${host}`;
 }
 

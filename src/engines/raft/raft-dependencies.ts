@@ -49,8 +49,6 @@ export interface RaftParts {
   recoveryCopies?: () => Promise<string[]>;
   /** Marks the data directory so that software without this feature level refuses it. Absent for a store in memory. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
-  /** The level that the data directory was marked with at the start. Absent for a store in memory. */
-  markedLevel?: number;
   model: Model;
   clock: Clock;
   random: Random;
@@ -74,8 +72,6 @@ export interface NodeSelf {
   readonly nodeId: string;
   /** Returns an empty string until the node belongs to a cluster. */
   readonly clusterId: () => string;
-  /** Returns the highest feature level that this node knows its cluster to have, also before it has read the record. */
-  readonly featureLevel: () => number;
   /** Whether that node gets a link if it runs older software. */
   readonly admitsPreviousRelease: (nodeId: string) => boolean;
   readonly zone: string;

@@ -114,8 +114,6 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const self: NodeSelf = {
       nodeId,
       clusterId: () => cluster.clusterId,
-      // After a crash or a recovery, the stored record can be older than the directory's mark, or missing.
-      featureLevel: () => Math.max(cluster.featureLevel, parts.markedLevel ?? 0),
       admitsPreviousRelease: (otherNodeId) => cluster.admitsPreviousRelease(otherNodeId),
       zone: settings.zone,
     };
@@ -195,7 +193,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const proposals = new ClusterProposals(common);
     const catalog = new RaftCatalog({ ...common, proposals });
     const commands = new PartitionCommands({ clock, groups, proposals, ownership });
-    const raise = new StoreRaise({ ...common, proposals });
+    const raise = new StoreRaise({ ...common, proposals, placement });
     // A node with `--previous-model` does not compare models with others, because they differ on purpose in a rollout.
     const model = parts.model.previous === undefined ? summaryOf(parts.model) : [];
     const member = new ClusterMembership({ ...common, parts, settings, model, opening, proposals, raise });

@@ -25,7 +25,7 @@ const TOKEN = z.object({
   placedAtMs: z.number().optional(),
   id: z.string(),
   skip: z.int().min(0),
-  revisionCount: z.number().optional(),
+  revisionCount: z.number(),
 });
 type Place = Pick<ListedOrder, 'placedAtMs' | 'id'>;
 
@@ -119,12 +119,9 @@ function tokenOf(orders: readonly ListedOrder[], at: number, revisionCount: numb
   return Buffer.from(JSON.stringify({ placedAtMs, id, skip, revisionCount })).toString('base64url');
 }
 
-/**
- * Whether the list is at least as new as the one that the token came from. False for an older node's token, which does
- * not say.
- */
+/** Whether the list is at least as new as the one that the token came from. */
 export function canContinue({ revisionCount }: OrderList, pageToken: string): boolean {
-  return revisionCount >= (parsed(pageToken).revisionCount ?? Number.POSITIVE_INFINITY);
+  return revisionCount >= parsed(pageToken).revisionCount;
 }
 
 function startOf(orders: readonly ListedOrder[], pageToken: string): number {

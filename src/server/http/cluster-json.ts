@@ -7,7 +7,6 @@ export function clusterJson({
   clusterId,
   nodeId,
   replicationFactor,
-  featureLevel,
   findings,
   members,
   partitions,
@@ -45,7 +44,7 @@ export function clusterJson({
       end: row.end,
       leaderNodeId: row.leaderNodeId,
       replicas: row.replicas.map(({ nodeId, role }) => ({ nodeId, role })),
-      move: moveOf(row, deadIds, featureLevel),
+      move: moveOf(row, deadIds),
       lagEntries: led.get(row.partition)?.lagEntries,
       sizeBytes: led.get(row.partition)?.sizeBytes,
     })),
@@ -56,10 +55,9 @@ export function clusterJson({
 function moveOf(
   { replicas, placement }: PartitionView,
   deadIds: ReadonlySet<string>,
-  featureLevel: number,
 ): schemas.Partition['move'] {
   if (placement.length === 0 || replicas.length === 0) return undefined;
-  const { learners } = votersOf(placement, featureLevel);
+  const { learners } = votersOf(placement);
   const hasArrived = (id: string) =>
     replicas.some(({ nodeId, role }) => nodeId === id && (role === 'voter' || learners.includes(id)));
   const from = replicas.map(({ nodeId }) => nodeId).filter((id) => !placement.includes(id));

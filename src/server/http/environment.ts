@@ -49,10 +49,7 @@ export interface ControlPlane {
 
 /** What `ringfold status` finds out. */
 export interface Diagnosis
-  extends Pick<
-    ClusterView,
-    'clusterId' | 'nodeId' | 'replicationFactor' | 'featureLevel' | 'partitions' | 'lastBackup'
-  > {
+  extends Pick<ClusterView, 'clusterId' | 'nodeId' | 'replicationFactor' | 'partitions' | 'lastBackup'> {
   readonly members: readonly DiagnosedMember[];
   readonly findings: Cluster['findings'];
 }

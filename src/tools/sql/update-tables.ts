@@ -25,7 +25,6 @@ import {
 import { loadPersons } from './load-persons.js';
 import { loadSegments } from './load-segments.js';
 import { loadStates } from './load-states.js';
-import { checkHasBookkeeping } from './masked-sales.js';
 import { FOLLOWING_TABLES, SALES_TABLES, type TableName } from './tables.js';
 import type { Workspace } from './update-context.js';
 
@@ -87,7 +86,6 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
       work.source.report('building the tables');
       for (const table of ['events', 'states'])
         await selectTouched(work, table, update.checkpoint === undefined);
-      if (model.masked && isWanted(...SALES_TABLES)) await checkHasBookkeeping(work, model.account);
       if (isWanted('customers')) await deriveCustomers(work);
       if (isWanted(...SALES_TABLES)) await deriveSales(work, tables);
     }

@@ -1,19 +1,17 @@
 import { once } from 'node:events';
-import { rm } from 'node:fs/promises';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import tls from 'node:tls';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { PROTOCOL } from '../../../src/adapters/grpc-peer/handshake/refusal.js';
+import { systemClock } from '../../../src/adapters/system-clock.js';
 import { connect, connectAdmin } from '../../../src/client/index.js';
-import { PART } from '../../../src/codec/peer-link.js';
-import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import type { RunningNode, StartNodeOptions } from '../../../src/embedded.js';
+import { KnownCluster } from '../../../src/engines/raft/cluster/known-cluster.js';
+import { StoreRaise, type StoreRaiseOptions } from '../../../src/engines/raft/cluster/store-raise.js';
 import { CERTIFICATES } from '../../support/certificates.js';
 import { startRealNode } from '../../support/real-node.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { TcpProxy } from '../../support/tcp-proxy.js';
-import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { patiently, waitUntil } from '../../support/wait-until.js';
 import { grpcPeer, NODE_TLS, TEST_KEY } from './grpc-peers.js';
 import { NEVER, numbered, numberOf, type PeerNode, peerNodes } from './peer-nodes.js';
@@ -23,7 +21,7 @@ type Options = Partial<Parameters<typeof grpcPeer>[0]>;
 
 const NEW_KEY = new Uint8Array(32).fill(8);
 const WITH_KEY = { gossipKey: [Buffer.from(TEST_KEY).toString('base64')] };
-const UPGRADED = /older release.*start it with the new release/;
+const UNENCRYPTED = /does not encrypt its link.*older release/;
 
 let optionsOf: Record<string, Options> = {};
 const nodes = peerNodes(() => ({ transport: (nodeId) => grpcPeer({ nodeId, ...optionsOf[nodeId] }) }));
@@ -97,77 +95,28 @@ describe("a capture of three nodes' links", () => {
   });
 });
 
-describe('after the upgrade, a node', () => {
-  it('refuses a plain opener, even if it restarts without its record', async () => {
-    const options = { ...WITH_KEY, ephemeral: false, dataDir: await temporaryDirectory(), partitions: 1 };
-    await (await startRealNode(options)).stop();
-    await rm(join(options.dataDir, 'store'), { recursive: true });
+describe('a node with a key', () => {
+  it('refuses a plain opener that has the key', async () => {
     const logger = new RecordingLogger();
-    await using node = await startRealNode({ ...options, join: ['127.0.0.72:7403'], logger });
-    await expect(rawLink(node.peerAddress).shakeHands('n1', { clusterId: '' })).rejects.toThrow(UPGRADED);
-    expect(warningsOf(logger)).toContainEqual(expect.stringMatching(UPGRADED));
+    const { transport } = await start('n2', { logger });
+    await expect(rawLink(transport.address).shakeHands('n1')).rejects.toThrow(UNENCRYPTED);
+    expect(warningsOf(logger)).toContainEqual(expect.stringMatching(UNENCRYPTED));
   });
 
   it('says nothing to a plain listener', async () => {
     const { address, seen } = await plainListener();
-    await expect(call(await start('n1'), address)).rejects.toThrow('If it runs the previous release');
-    expect(seen).toEqual({ hellos: 0, packets: 0, openLinks: 0 });
-  });
-});
-
-describe('before the upgrade, a node', () => {
-  const beforeUpgrade = { featureLevel: () => PREVIOUS_LEVEL };
-
-  it('encrypts its links to this release', async () => {
-    const [one, other] = [await start('n1', beforeUpgrade), await start('n2', beforeUpgrade)];
-    const relay = await TcpProxy.open(() => other.transport.address);
-    onTestFinished(() => relay.close());
-    const captured: Buffer[] = [];
-    relay.onBytes = (bytes) => captured.push(bytes);
-    const secret = Buffer.from('a secret');
-    expect(Buffer.from(await call(one, relay.address, secret))).toEqual(secret);
-    expect(Buffer.concat(captured).includes(secret)).toBe(false);
+    await expect(call(await start('n1'), address)).rejects.toThrow('If it runs an older release');
+    expect(seen.links).toBe(0);
   });
 
-  it('has no plain link with this release, in either direction', async () => {
-    const node = await start('n1', beforeUpgrade);
-    const shaking = rawLink(node.transport.address).shakeHands('n2', { protocolMax: PROTOCOL.max });
-    await expect(shaking).rejects.toThrow('can both encrypt');
-    const { address, seen } = await plainListener(PROTOCOL.max);
-    await expect(call(node, address)).rejects.toThrow('can both encrypt');
-    expect(seen.packets).toBe(0);
-  });
-
-  it('opens a plain link to the previous release, and sends nothing on it once the level has risen', async () => {
-    let level = PREVIOUS_LEVEL;
-    const { transport } = await start('n1', { featureLevel: () => level });
-    const { address, seen } = await plainListener();
-    transport.setPeers(new Map([['n2', address]]));
-    transport.send('n2', numbered(1));
-    await waitUntil(() => seen.packets === 1, 'the frame');
-    level = FEATURE_LEVEL;
-    transport.send('n2', numbered(2));
-    await waitUntil(() => seen.openLinks === 0, 'the end of the link');
-    expect(seen.packets).toBe(1);
-  });
-
-  it('accepts plain links from the previous release, and neither reads nor answers once the level has risen', async () => {
-    let level = PREVIOUS_LEVEL;
-    let answer: ((bytes: Uint8Array) => void) | undefined;
-    optionsOf = { n2: { featureLevel: () => level } };
-    const node = await nodes.start('n2', { onCall: () => new Promise((resolve) => (answer = resolve)) });
-    const [sender, caller] = [rawLink(node.transport.address), rawLink(node.transport.address)];
-    const seals = await sender.shakeHands('n1');
-    sender.send(seals, { kind: PART.frame, body: numbered(1) });
-    caller.send(await caller.shakeHands('n3'), { kind: PART.request, id: 1, body: numbered(1) });
-    await waitUntil(() => node.frames.length === 1 && answer !== undefined, 'the frame and the call');
-    level = FEATURE_LEVEL;
-    sender.send(seals, { kind: PART.frame, body: numbered(2) });
-    answer!(numbered(3));
-    await waitUntil(() => sender.isOver && caller.isOver, 'the end of both links');
-    expect(node.frames).toHaveLength(1);
-    expect(caller.received).toHaveLength(1);
-    expect(caller.refusal?.message).toMatch(UPGRADED);
+  it('raises no store while a member answers without TLS, but does while one only hangs up', async () => {
+    const { transport: peers } = await start('n1');
+    const cluster = new KnownCluster({ clusterId: 'c', nodeId: 'n1', partitionCount: 1, foundedAtMs: 1 });
+    const raise = new StoreRaise({ clock: systemClock, cluster, peers } as StoreRaiseOptions);
+    const { address } = await plainListener();
+    await expect(raise.checkNodesAt([address])).rejects.toThrow(`${address} runs an older release`);
+    const keyless = await start('n2', { keys: [] });
+    await raise.checkNodesAt([keyless.transport.address]);
   });
 });
 

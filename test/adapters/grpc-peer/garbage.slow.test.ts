@@ -4,34 +4,36 @@ import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-j
 import { afterEach, describe, expect, test } from 'vitest';
 import { PEER_SERVICE } from '../../../src/adapters/grpc-peer/grpc-options.js';
 import { encodePacket, type LinkPart, PART } from '../../../src/codec/peer-link.js';
-import { PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { parseHostPort } from '../../../src/lib/network/host-port.js';
 import type { Prng } from '../../../src/lib/numbers/prng.js';
+import { CERTIFICATES } from '../../support/certificates.js';
 import { seededPrng } from '../../support/seeds.js';
 import { times } from '../../support/thorough.js';
 import { waitUntil } from '../../support/wait-until.js';
-import { grpcPeer } from './grpc-peers.js';
+import { grpcPeer, NODE_TLS } from './grpc-peers.js';
 import { introduce, NEVER, numbered, numberOf, type PeerNode, peerNodes } from './peer-nodes.js';
-import { RawLink } from './raw-link.js';
+import { RawLink, WITH_CERTIFICATE } from './raw-link.js';
 
 const UNHURRIED = { deadlineMs: NEVER };
 const MESSAGES = times(1_500, 12_000);
 const RAW_CONNECTIONS = times(150, 2_000);
 const AT_ONCE = 25;
 
+/** With certificates, a link has seals, which must show a changed message. */
+let tls: typeof NODE_TLS | undefined = NODE_TLS;
 const nodes = peerNodes(() => ({
   transport: (nodeId, at) =>
     grpcPeer({
       nodeId,
       listen: at ?? '127.0.0.1:0',
-      // At this level a node accepts plain links too, on which messages can be changed.
-      featureLevel: () => PREVIOUS_LEVEL,
+      ...(tls && { tls }),
       // So that what hangs ends soon.
       bounds: { handshakeMs: 2_000, linksPerPeerMax: AT_ONCE },
     }),
 }));
 const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
+  tls = NODE_TLS;
   await Promise.all(cleanups.splice(0).map((cleanUp) => cleanUp()));
 });
 
@@ -93,7 +95,7 @@ async function attack(
 }
 
 async function withLink(address: string, act: (link: RawLink) => Promise<void>): Promise<void> {
-  const link = new RawLink(address);
+  const link = new RawLink(address, WITH_CERTIFICATE);
   try {
     await act(link);
   } finally {
@@ -161,6 +163,8 @@ describe('a node goes on serving good ones while others send it', () => {
   test('bytes that are not gRPC', async () => {
     const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
     const tlsRecordHead = Buffer.from([0x16, 3, 1, 0, 100]);
+    // Without certificates, the node itself reads the first byte.
+    tls = undefined;
     await attack(RAW_CONNECTIONS, async (address, seed) => {
       const prng = seededPrng(5, seed);
       const { host, port } = parseHostPort(address)!;
@@ -186,8 +190,10 @@ test('a node survives a peer that answers with nonsense', async () => {
       });
     },
   });
+  const { privateKey, certificate } = CERTIFICATES.node;
+  const secure = ServerCredentials.createSsl(null, [{ private_key: privateKey, cert_chain: certificate }]);
   const port = await new Promise<number>((resolve, reject) => {
-    server.bindAsync('127.0.0.1:0', ServerCredentials.createInsecure(), (error, bound) =>
+    server.bindAsync('127.0.0.1:0', secure, (error, bound) =>
       error === null ? resolve(bound) : reject(error),
     );
   });

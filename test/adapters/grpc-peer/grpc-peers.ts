@@ -3,7 +3,6 @@ import {
   grpcPeerTransport,
 } from '../../../src/adapters/grpc-peer/grpc-peer-transport.js';
 import { systemClock } from '../../../src/adapters/system-clock.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import type { PeerTransport } from '../../../src/ports/peer-transport.js';
 import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
@@ -23,19 +22,13 @@ export const SMALL_BOUNDS = {
 type Given = Partial<Omit<GrpcPeerTransportOptions, 'self'>> & {
   nodeId: string;
   clusterId?: () => string;
-  featureLevel?: () => number;
 };
 
 /** A transport on loopback, on a port that the system chooses, with a key that all share. */
-export function grpcPeer({
-  nodeId,
-  clusterId,
-  featureLevel = () => FEATURE_LEVEL,
-  ...options
-}: Given): PeerTransport {
+export function grpcPeer({ nodeId, clusterId, ...options }: Given): PeerTransport {
   return grpcPeerTransport({
     listen: '127.0.0.1:0',
-    self: { nodeId, clusterId: clusterId ?? (() => 'test-cluster'), featureLevel },
+    self: { nodeId, clusterId: clusterId ?? (() => 'test-cluster') },
     keys: [TEST_KEY],
     clock: systemClock,
     logger: new RecordingLogger(),

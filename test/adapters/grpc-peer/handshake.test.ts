@@ -13,7 +13,6 @@ import {
   NotALinkMessage,
   PART,
 } from '../../../src/codec/peer-link.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { seededPrng } from '../../support/seeds.js';
 
 const KEY = new Uint8Array(32).fill(1);
@@ -38,7 +37,6 @@ function identity({
   return {
     nodeId,
     clusterId: () => clusterId,
-    featureLevel: () => FEATURE_LEVEL,
     keys: new ClusterKeys(keys),
     random,
     admitsPreviousRelease,
@@ -185,8 +183,8 @@ describe('a handshake is refused', () => {
       const acceptor = new AcceptorHandshake(identity({ nodeId: 'n2' }), WIRE);
       return refusalOf(() => acceptor.receive(encodeHello({ ...hello.hello, protocolMin, protocolMax })));
     };
-    const newer = refused(3, 4);
-    expect(newer.message).toContain('node n1 speaks versions 3 to 4');
+    const newer = refused(4, 5);
+    expect(newer.message).toContain('node n1 speaks versions 4 to 5');
     expect(newer.reason).toBe('protocol');
     expect(refused(0, 0).reason).toBe('protocol');
     expect(refused(3, 1).reason).toBe('protocol');
@@ -198,11 +196,11 @@ describe('a handshake is refused', () => {
         .hello;
     const acceptor = (admitted: string) =>
       new AcceptorHandshake(identity({ nodeId: 'n2', admitsPreviousRelease: (id) => id === admitted }), WIRE);
-    const older = encodeHello({ ...helloOf({}), protocolMax: 1 });
+    const older = encodeHello({ ...helloOf({}), protocolMax: 2 });
     expect(acceptor('n1').receive(older).replies).toHaveLength(2);
     expect(refusalOf(() => acceptor('n3').receive(older)).message).toContain('Stop all nodes of the older');
     expect(helloOf({ admitsPreviousRelease: (id) => id === 'n2' }).protocolMin).toBe(1);
-    expect(helloOf({ admitsPreviousRelease: () => false }).protocolMin).toBe(2);
+    expect(helloOf({ admitsPreviousRelease: () => false }).protocolMin).toBe(3);
     const strict = { admitsPreviousRelease: () => false };
     expect(shakeHands(strict, strict).opener?.nodeId).toBe('n2');
   });

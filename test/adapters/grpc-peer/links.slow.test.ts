@@ -10,7 +10,6 @@ import {
 import { afterEach, describe, expect, test } from 'vitest';
 import type { PeerBounds } from '../../../src/adapters/grpc-peer/link-limits.js';
 import { encodeHello, PART } from '../../../src/codec/peer-link.js';
-import { PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
 import { collect, take } from '../../support/collect.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
@@ -18,7 +17,7 @@ import { TcpProxy } from '../../support/tcp-proxy.js';
 import { repeatUntil, waitUntil } from '../../support/wait-until.js';
 import { grpcPeer, NODE_TLS, TEST_KEY } from './grpc-peers.js';
 import { introduce, NEVER, numbered, numberOf, peerNodes } from './peer-nodes.js';
-import { RawLink } from './raw-link.js';
+import { RawLink, WITH_CERTIFICATE } from './raw-link.js';
 
 type Options = Partial<Parameters<typeof grpcPeer>[0]>;
 
@@ -37,8 +36,8 @@ afterEach(async () => {
   await Promise.all(cleanups.splice(0).map((cleanUp) => cleanUp()));
 });
 
-function rawLink(address: string): RawLink {
-  const link = new RawLink(address);
+function rawLink(...given: ConstructorParameters<typeof RawLink>): RawLink {
+  const link = new RawLink(...given);
   cleanups.push(() => link.close());
   return link;
 }
@@ -261,7 +260,7 @@ describe('links', () => {
   });
 
   test('to one that accepts and is silent end at the deadline of the handshake', async () => {
-    optionsOf = { n1: { ...bounds({ handshakeMs: 100 }), featureLevel: () => PREVIOUS_LEVEL } };
+    optionsOf = { n1: { ...bounds({ handshakeMs: 100 }), keys: [] } };
     const one = await nodes.start('n1');
     const silent = await serverAddress(createTcpServer());
     const http2 = createHttp2Server();
@@ -296,11 +295,11 @@ describe('links', () => {
   });
 
   test('of one node: the newest carries its frames, and those beyond the bound end, oldest first', async () => {
-    optionsOf = { n2: { ...bounds({ linksPerPeerMax: 2 }), featureLevel: () => PREVIOUS_LEVEL } };
+    optionsOf = { n2: { ...bounds({ linksPerPeerMax: 2 }), tls: NODE_TLS } };
     const other = await nodes.start('n2');
     const links = [];
     for (let count = 0; count < 3; count++) {
-      const link = rawLink(other.transport.address);
+      const link = rawLink(other.transport.address, WITH_CERTIFICATE);
       const established = await link.shakeHands('n1');
       link.send(established, { kind: PART.frame, body: numbered(count) });
       await waitUntil(() => other.frames.length === count + 1, 'its frame');

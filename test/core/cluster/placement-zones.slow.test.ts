@@ -5,7 +5,6 @@ import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import { clusterGroupPlacement } from '../../../src/core/cluster/cluster-group-placement.js';
 import type { ClusterRecord } from '../../../src/core/cluster/cluster-record.js';
 import { placementOf, votersOf } from '../../../src/core/cluster/placement.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { member, recordOf } from '../../support/cluster-records.js';
 import { times } from '../../support/thorough.js';
 
@@ -53,7 +52,7 @@ describe('placement over zones of any sizes', () => {
     await fc.assert(
       fc.property(clusters, (record) => {
         for (const nodeIds of placed(record)) {
-          const { voters } = votersOf(nodeIds, FEATURE_LEVEL);
+          const { voters } = votersOf(nodeIds);
           expect(new Set(nodeIds).size).toBe(Math.min(record.replicationFactor, record.members.length));
           expect(spreadOf(voters)).toEqual(bestSpread(record, voters.length));
         }

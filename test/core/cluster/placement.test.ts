@@ -6,7 +6,7 @@ import { assignReplicas } from '../../../src/core/cluster/assign-replicas.js';
 import { clusterGroupPlacement } from '../../../src/core/cluster/cluster-group-placement.js';
 import type { Member } from '../../../src/core/cluster/cluster-record.js';
 import { placementOf, votersOf } from '../../../src/core/cluster/placement.js';
-import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
+import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { recordOf as anyRecordOf, member } from '../../support/cluster-records.js';
 import { seededPrng } from '../../support/seeds.js';
 
@@ -53,7 +53,7 @@ describe('placement', () => {
     (statuses, factor, count) => {
       const { record, placement } = dying(statuses, factor);
       for (const nodes of placement) {
-        const { voters, learners } = votersOf(nodes, FEATURE_LEVEL);
+        const { voters, learners } = votersOf(nodes);
         expect(voters).toHaveLength(count);
         expect(learners.some((id) => id.startsWith('d'))).toBe(false);
         const living = nodes.filter((id) => id.startsWith('a'));
@@ -124,9 +124,9 @@ describe('nodes without a zone', () => {
       .map((nodeId) => nodeId[0])
       .sort()
       .join('');
-  const atPreviousLevel = (members: readonly Member[]) => ({
+  const atLevel11 = (members: readonly Member[]) => ({
     ...recordOf(members),
-    featureLevel: PREVIOUS_LEVEL,
+    featureLevel: 11,
   });
 
   it('are spread over their hosts', () => {
@@ -135,15 +135,14 @@ describe('nodes without a zone', () => {
     expect(hostsOf(clusterGroupPlacement(recordOf(members)).voters)).toBe('aabbc');
   });
 
-  it('keep their places until the upgrade', () => {
+  it('keep the places of level 11 until the upgrade', () => {
     const apart = onHosts('aabbcc').map((one) => ({ ...one, zone: one.nodeId }));
-    expect(placementOf(atPreviousLevel(onHosts('aabbcc')), makeHashringRing)).toEqual(placed(apart));
+    expect(placementOf(atLevel11(onHosts('aabbcc')), makeHashringRing)).toEqual(placed(apart));
   });
 
   it.each(['aaa', 'aaaa', 'aaaaaaa', 'abcdefg'])('on the hosts %s are not moved by the upgrade', (hosts) => {
     const members = onHosts(hosts);
-    expect(placed(members)).toEqual(placementOf(atPreviousLevel(members), makeHashringRing));
-    expect(clusterGroupPlacement(recordOf(members))).toEqual(clusterGroupPlacement(atPreviousLevel(members)));
+    expect(placed(members)).toEqual(placementOf(atLevel11(members), makeHashringRing));
   });
 });
 
@@ -232,13 +231,7 @@ describe('voters', () => {
     [['a', 'b', 'c'], ['a', 'b', 'c'], []],
     [['a', 'b', 'c', 'd'], ['a', 'b', 'c'], ['d']],
   ])('of %j are %j, and %j learn', (placement, voters, learners) => {
-    expect(votersOf(placement, FEATURE_LEVEL)).toEqual({ voters, learners });
-  });
-
-  it('are one of two before the upgrade, as in the previous release', () => {
-    const record = { ...recordOf(nodesOf(2)), featureLevel: PREVIOUS_LEVEL };
-    expect(votersOf(['a', 'b'], PREVIOUS_LEVEL)).toEqual({ voters: ['a'], learners: ['b'] });
-    expect(clusterGroupPlacement(record)).toEqual({ voters: ['n0'], learners: ['n1'] });
+    expect(votersOf(placement)).toEqual({ voters, learners });
   });
 });
 

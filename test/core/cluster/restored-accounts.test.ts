@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import { type Account, NO_RIGHTS } from '../../../src/core/access/account.js';
 import { applyClusterCommand } from '../../../src/core/cluster/apply-command.js';
-import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { clusterAfter, FOUND } from '../../support/cluster-records.js';
 
 function anOperator(name: string, digit: number, commonName = ''): Account {
@@ -19,9 +18,9 @@ const accounts = [
 ];
 
 it.each([
-  [FEATURE_LEVEL, [added, own]],
-  // A node of the previous release must come to the same record.
-  [PREVIOUS_LEVEL, [own]],
+  [12, [added, own]],
+  // An old log must give the same record when it is replayed.
+  [11, [own]],
 ])("at level %i, a restore adds no account that clashes with the cluster's own", (featureLevel, expected) => {
   const record = { ...clusterAfter(FOUND), featureLevel, accounts: [own] };
   const command = {

@@ -136,10 +136,10 @@ export class Cluster {
 
   private async isSettledOn(asked: StoryNode, isLedAsPlaced: boolean): Promise<boolean> {
     if (!asked.node.readiness.isReady) return false;
-    const { members, partitions, featureLevel } = await asked.node.admin.describeCluster();
+    const { members, partitions } = await asked.node.admin.describeCluster();
     if (!this.running.every(({ id }) => members.some(({ nodeId }) => nodeId === id))) return false;
     for (const { partition, placement, replicas, leaderNodeId } of partitions) {
-      const { voters } = votersOf(placement, featureLevel);
+      const { voters } = votersOf(placement);
       const isPlaced = ({ nodeId, role }: PartitionView['replicas'][number]) =>
         placement.includes(nodeId) && (role === 'voter') === voters.includes(nodeId);
       if (replicas.length !== placement.length || !replicas.every(isPlaced)) return false;

@@ -1,13 +1,14 @@
 /** The upgrade replaces the built-in indexes that orders and opt-outs search, while both go on. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
-import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { defineBuiltInIndex } from '../../../src/core/model/define-index.js';
 import { customer } from '../../../src/core/model/index.js';
 import { normalEmail } from '../../../src/core/model/normal-forms.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { isReady } from '../../../src/core/view-builds.js';
 import { idOf } from '../../../src/partition/views/derive-step.js';
+import { FORMER_VERSIONS } from '../../../src/partition/views/view-versions.js';
 import { sleep } from '../../../src/ports/clock.js';
 import { MemoryCluster, type MemoryNode } from '../../support/memory-cluster.js';
 import { clusterAtPreviousLevel } from '../../support/previous-level.js';
@@ -223,4 +224,22 @@ it('a new cluster never builds the old versions', async () => {
   const { find, copiesOf } = await shopOf(cluster);
   expect(await find(cluster.nodes[2]!, 'email', 'a7@example.com')).toEqual(['buyer-7']);
   expect(copiesOf(oldVersions)).toEqual([0, 0, 0]);
+});
+
+it('a node of the previous release, which still defines the former versions, finds right after its start', async () => {
+  const former = inUse.flatMap((index) =>
+    FORMER_VERSIONS.some(({ name }) => name === index.name)
+      ? [
+          { ...index, version: index.version - 1 },
+          { ...index, fromLevel: PREVIOUS_LEVEL },
+        ]
+      : index,
+  );
+  const cluster = await MemoryCluster.start({ ...options, model: builtInModel });
+  const { find } = await shopOf(cluster);
+  const released = cluster.nodes[2]!;
+  await cluster.stop(released);
+  await cluster.until(() => [0, 1, 2].every((partition) => cluster.leaderOf(partition)), 'new leaders');
+  await cluster.restart(released, { ...builtInModel, indexes: former });
+  expect(await cluster.patiently(() => find(released, 'order', 'first-7'))).toEqual(['buyer-7']);
 });

@@ -18,7 +18,6 @@ import {
   sealPair,
   type Wire,
 } from './identity.js';
-import { checkWire } from './plain-links.js';
 import { isProofOf, isSigned, proofOf, transcriptOf } from './proofs.js';
 import { HandshakeRefusal, PROTOCOL } from './refusal.js';
 
@@ -65,7 +64,7 @@ export class AcceptorHandshake {
     const key = this.check(message.hello, ownClusterId);
     const { nodeId, clusterId, carriesFrames } = message.hello;
     const protocol = Math.min(PROTOCOL.max, message.hello.protocolMax);
-    const established = { nodeId, clusterId, protocol, ownClusterId, carriesFrames, seals: undefined };
+    const established = { nodeId, clusterId, ownClusterId, carriesFrames, seals: undefined };
     const welcome = encodeWelcome({
       protocol,
       clusterId: ownClusterId,
@@ -103,8 +102,13 @@ export class AcceptorHandshake {
       );
     }
     checkCluster({ nodeId: own, clusterId: ownClusterId }, { nodeId, clusterId });
-    // This must precede the welcome, because the opener sends its queued messages right behind its proof.
-    checkWire(this.identity, this.wire, { nodeId, protocol: hello.protocolMax });
+    if (key !== undefined && this.wire === 'plain') {
+      throw new HandshakeRefusal(
+        'protocol',
+        `node ${shortId(nodeId)} has the cluster key, but does not encrypt its link. Stop all nodes of the older ` +
+          'release, and start them with the newer one. If it has that release, let TLS through between the nodes',
+      );
+    }
     return key;
   }
 

@@ -12,8 +12,6 @@ export interface LinkIdentity {
   readonly nodeId: string;
   /** Returns this node's cluster id, which is empty until the node belongs to a cluster. */
   readonly clusterId: () => string;
-  /** Returns the highest feature level that this node knows its cluster to have. */
-  readonly featureLevel: () => number;
   /** Whether that node gets a link if it runs older software. By default it does. */
   readonly admitsPreviousRelease?: ((nodeId: string) => boolean) | undefined;
   readonly keys: ClusterKeys;
@@ -24,8 +22,6 @@ export interface LinkIdentity {
 export interface Established {
   readonly nodeId: string;
   readonly clusterId: string;
-  /** The protocol version that the two sides have agreed on. */
-  readonly protocol: number;
   /** The cluster id that this node sent. */
   readonly ownClusterId: string;
   readonly carriesFrames: boolean;

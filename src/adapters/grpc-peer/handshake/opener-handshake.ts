@@ -28,7 +28,6 @@ import {
   sealPair,
   type Wire,
 } from './identity.js';
-import { checkWire } from './plain-links.js';
 import { isProofOf, proofOf, signatureOf, transcriptOf } from './proofs.js';
 import { HandshakeRefusal, PROTOCOL, refusalReasonOf } from './refusal.js';
 
@@ -113,7 +112,6 @@ export class OpenerHandshake {
     }
     const own = { nodeId: this.identity.nodeId, clusterId: this.ownClusterId };
     checkCluster(own, { nodeId, clusterId });
-    checkWire(this.identity, this.wire, { nodeId, protocol });
   }
 
   private receiveProof(
@@ -136,9 +134,9 @@ export class OpenerHandshake {
     };
   }
 
-  private establish({ nodeId, clusterId, protocol }: LinkWelcome): Established {
+  private establish({ nodeId, clusterId }: LinkWelcome): Established {
     const { ownClusterId, carriesFrames } = this;
-    return { nodeId, clusterId, protocol, ownClusterId, carriesFrames, seals: undefined };
+    return { nodeId, clusterId, ownClusterId, carriesFrames, seals: undefined };
   }
 }
 

@@ -18,7 +18,7 @@ import { quoteIn, REPORTED, REPORTED_FIELD } from './stored-report.js';
 
 /**
  * The metadata field of a masked sale event that says whether it shows all that the ledger reads: `complete` or
- * `partial`. Nodes of the previous release show no bookkeeping, and omit it.
+ * `partial`.
  */
 export const BOOKKEEPING_FIELD = 'bookkeeping';
 export const PARTIAL = 'partial';

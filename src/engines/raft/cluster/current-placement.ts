@@ -33,10 +33,12 @@ export class CurrentPlacement {
     return record === undefined ? [] : this.placedBy(record).placement;
   }
 
-  /** Returns the placement of the partitions as it would be at another feature level. */
-  atLevel(featureLevel: number): Placement {
+  /** Returns the placement of the partitions at a higher feature level, or undefined if no replica would move. */
+  movedAt(featureLevel: number): Placement | undefined {
     const { record } = this.cluster;
-    return record === undefined ? [] : placementOf({ ...record, featureLevel }, this.makeRing);
+    const next = record === undefined ? [] : placementOf({ ...record, featureLevel }, this.makeRing);
+    const isKept = next.every((nodeIds, at) => nodeIds.every((id) => this.current[at]!.includes(id)));
+    return isKept ? undefined : next;
   }
 
   /** Returns the replicas that a group should have, or undefined while that is unknown. */
@@ -46,7 +48,7 @@ export class CurrentPlacement {
     const { placement, clusterGroup } = this.placedBy(record);
     if (group === CLUSTER_GROUP) return clusterGroup;
     const nodeIds = placement[partitionOf(group)];
-    return nodeIds === undefined ? undefined : votersOf(nodeIds, record.featureLevel);
+    return nodeIds === undefined ? undefined : votersOf(nodeIds);
   }
 
   /** Whether a recorded move has no effect, as can happen when the members or the replication factor have changed. */

@@ -110,10 +110,7 @@ export class RaftAdmin implements EngineAdmin {
   }
 
   placementAt(featureLevel: number): Placement | undefined {
-    const { placement } = this.options;
-    const next = placement.atLevel(featureLevel);
-    const isKept = next.every((nodeIds, at) => nodeIds.every((id) => placement.current[at]!.includes(id)));
-    return isKept ? undefined : next;
+    return this.options.placement.movedAt(featureLevel);
   }
 
   localCopies(): ReplicaStatus[] {

@@ -126,10 +126,7 @@ export class RaftReadiness {
   #partitionsLackingVoters(): number {
     const { cluster, ownership, groups } = this.#options;
     const memberCount = 1 + cluster.others().filter(({ status }) => status === 'active').length;
-    const wanted = voterCountOf(
-      Math.min(cluster.record?.replicationFactor ?? 1, memberCount),
-      cluster.featureLevel,
-    );
+    const wanted = voterCountOf(Math.min(cluster.record?.replicationFactor ?? 1, memberCount));
     if (wanted === 1) return 0;
     return ownership.map.inOrder.filter((partition) => {
       const replicas = groups.table.get(groupOf(partition))?.configuration.replicas ?? [];

@@ -4,11 +4,14 @@
  * A node behaves as at the previous level from its start, so it must never share a group with a node that behaves as at
  * a lower one. It looks for such nodes before it writes anything, so that a mistaken rolling restart can be undone. Those
  * that it misses get no link (`KnownCluster.admitsPreviousRelease`).
+ *
+ * If the raise would move replicas, the record keeps its level until `ringfold upgrade`, which first checks for room.
  */
 
 import { decodeReplicaPlace } from '../../../codec/replica-rows.js';
 import { applyClusterCommand } from '../../../core/cluster/apply-command.js';
 import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
+import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL, olderNodeRuns, PREVIOUS_LEVEL, raiseNotice } from '../../../core/feature-levels.js';
 import { replicaKey, SlotKeys } from '../../../partition/rows/keys.js';
 import type { Clock } from '../../../ports/clock.js';
@@ -19,6 +22,7 @@ import type { Storage } from '../../../ports/storage.js';
 import { CLUSTER_GROUP } from '../group-ids.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import { ClusterState } from './cluster-state-machine.js';
+import type { CurrentPlacement } from './current-placement.js';
 import type { KnownCluster } from './known-cluster.js';
 import { askLevels } from './supported-levels.js';
 
@@ -30,6 +34,7 @@ export interface StoreRaiseOptions {
   peers: PeerTransport;
   membership: Pick<Membership, 'members'>;
   proposals: Pick<ClusterProposals, 'propose'>;
+  placement: Pick<CurrentPlacement, 'movedAt'>;
 }
 
 const RAISE = { kind: 'raise_feature_level', featureLevel: PREVIOUS_LEVEL } as const;
@@ -37,6 +42,8 @@ const RAISE = { kind: 'raise_feature_level', featureLevel: PREVIOUS_LEVEL } as c
 export class StoreRaise {
   readonly #options: StoreRaiseOptions;
   #isPolling = false;
+  /** The last record whose raise would move replicas. */
+  #heldRecord: ClusterRecord | undefined;
 
   constructor(options: StoreRaiseOptions) {
     this.#options = options;
@@ -61,13 +68,21 @@ export class StoreRaise {
   async checkNodesAt(peerAddresses: readonly string[]): Promise<void> {
     const { cluster } = this.#options;
     const context = { principal: '', deadlineMs: Number.POSITIVE_INFINITY };
-    const answers = await Promise.all(
-      peerAddresses.map((address) => askLevels({ address }, this.#options, context).catch(() => undefined)),
+    const olderErrors = await Promise.all(
+      peerAddresses.map((address) =>
+        askLevels({ address }, this.#options, context).then(
+          ({ featureLevel, featureLevelMax }) => {
+            cluster.learnLevel(featureLevel);
+            return featureLevelMax < FEATURE_LEVEL ? olderNodeRuns(address, featureLevel) : undefined;
+          },
+          // Software below level 12 cannot encrypt with the cluster key, so it cannot be asked.
+          (thrown) =>
+            RingfoldError.from(thrown).details.reason === 'unencrypted' ? olderNodeRuns(address) : undefined,
+        ),
+      ),
     );
-    for (const answer of answers) cluster.learnLevel(answer?.featureLevel ?? 0);
-    if (cluster.agreedLevel >= PREVIOUS_LEVEL) return;
-    const older = answers.findIndex((answer) => answer && answer.featureLevelMax < FEATURE_LEVEL);
-    if (older !== -1) throw olderNodeRuns(peerAddresses[older]!, answers[older]!.featureLevel);
+    const error = olderErrors.find((one) => one !== undefined);
+    if (error !== undefined && cluster.agreedLevel < PREVIOUS_LEVEL) throw error;
   }
 
   /** Proposes the raise until the record has it. Called periodically. */
@@ -86,12 +101,19 @@ export class StoreRaise {
   async #attempt(): Promise<void> {
     const { cluster, membership, proposals } = this.#options;
     // The command is refused until each member has reported its new software, or is dead.
-    if (applyClusterCommand(cluster.record, RAISE, 0).outcome.kind === 'done')
+    if (applyClusterCommand(cluster.record, RAISE, 0).outcome.kind === 'done' && !this.#movesReplicas())
       await proposals.propose(RAISE).catch(() => undefined);
     const alive = membership
       .members()
       .filter(({ health, clusterId }) => health === 'alive' && clusterId === cluster.clusterId);
     await this.checkNodesAt(alive.map(({ peerAddress }) => peerAddress));
+  }
+
+  #movesReplicas(): boolean {
+    const { cluster, placement } = this.#options;
+    if (cluster.record !== this.#heldRecord && placement.movedAt(PREVIOUS_LEVEL) === undefined) return false;
+    this.#heldRecord = cluster.record;
+    return true;
   }
 }
 

@@ -36,17 +36,13 @@ const LINE = z.strictObject({
 type Line = z.infer<typeof LINE>;
 
 /** The list of a cluster's removals. It gets its end mark only if all of it was read from the same cluster. */
-export async function* removalLines(
-  admin: AdminClient,
-  callOptions: CallOptions,
-  onWarning: (message: string) => unknown = () => {},
-): AsyncGenerator<string> {
+export async function* removalLines(admin: AdminClient, callOptions: CallOptions): AsyncGenerator<string> {
   const { clusterId, featureLevel } = await admin.listMembers(callOptions);
   refuseOldCluster(featureLevel);
   const checksum = createHash('sha256');
   let count = 0;
   let line: Line = { begin: { clusterId } };
-  const seen: Seen = { keys: new LiveKeys(), knownUntilMs: Number.POSITIVE_INFINITY, hasOptOuts: true };
+  const seen: Seen = { keys: new LiveKeys(), knownUntilMs: Number.POSITIVE_INFINITY };
   for await (const text of unmarkedLines(admin, clusterId, seen, callOptions)) {
     if (count++ > 0) {
       yield JSON.stringify(line);
@@ -55,12 +51,8 @@ export async function* removalLines(
     line = { ...JSON.parse(text), ...line };
     checksum.update(JSON.stringify(line.removed));
   }
-  const access = seen.hasOptOuts ? await accessOf(admin, clusterId, seen, callOptions) : undefined;
-  if (access !== undefined) checksum.update(JSON.stringify(access));
-  else
-    await onWarning(
-      'Warning: a node runs an earlier release, so the list lacks opt-outs, accounts and write keys.',
-    );
+  const access = await accessOf(admin, clusterId, seen, callOptions);
+  checksum.update(JSON.stringify(access));
   yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex'), access } });
 }
 
@@ -68,8 +60,6 @@ export async function* removalLines(
 interface Seen {
   readonly keys: LiveKeys;
   knownUntilMs: number;
-  /** False if a node of an earlier release has answered, which sends neither withdrawals nor write keys. */
-  hasOptOuts: boolean;
 }
 
 async function accessOf(
@@ -104,7 +94,7 @@ async function* unmarkedLines(
       if (start === HASH_SPACE_SIZE) return;
       const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
       let end = start;
-      for await (const { moment, hasOptOuts = false, histories } of admin.snapshot({
+      for await (const { moment, histories } of admin.snapshot({
         ...callOptions,
         partition,
         removalsOnly: true,
@@ -114,7 +104,6 @@ async function* unmarkedLines(
           // Take the end of the range from the snapshot, because the partition may have been split since it was listed.
           end = moment.end;
           seen.knownUntilMs = Math.min(seen.knownUntilMs, moment.takenAtMs);
-          seen.hasOptOuts &&= hasOptOuts;
         }
         for (const history of decodeHistories(histories)) {
           if (history.customerHash < reached) continue;

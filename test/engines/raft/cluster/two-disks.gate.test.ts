@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { findingsOf } from '../../../../src/cli/status/findings.js';
-import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../../src/core/feature-levels.js';
+import { FEATURE_LEVEL } from '../../../../src/core/feature-levels.js';
 import { shortId } from '../../../../src/core/short-id.js';
 import { CLUSTER_GROUP } from '../../../../src/engines/raft/group-ids.js';
 import { sleep } from '../../../../src/ports/clock.js';
 import { HurtStore } from '../../../support/hurt-store.js';
 import { MemoryCluster, type MemoryNode } from '../../../support/memory-cluster.js';
 import { anyCall } from '../../../support/open-node.js';
-import { clusterAtPreviousLevel } from '../../../support/previous-level.js';
+import { rewriteRecord } from '../../../support/previous-level.js';
 import { raftOf } from '../../../support/raft-node.js';
 import { anAppend, anOrder, eventsOf, orderIdsOf } from '../../../support/store-requests.js';
 
@@ -130,22 +130,12 @@ describe('two nodes', () => {
     await cluster.crash(second);
     expect(await acknowledgedBy(first)).toBeGreaterThan(0);
   });
-
-  it('get their second voter with the upgrade', async () => {
-    await using cluster = await clusterAtPreviousLevel(4, { nodes: 2 });
-    const [first] = cluster.nodes as [MemoryNode];
-    await haveVoters(first, 1);
-    expect((await findingsAt(first)).no_tolerance).toContain('A write is on one disk');
-    const view = await cluster.patiently(() => first.node.admin.upgrade({ checkOnly: false }, anyCall));
-    expect(view).toEqual({ featureLevel: FEATURE_LEVEL, featureLevelMax: FEATURE_LEVEL, inTheWay: [] });
-    await haveVoters(first, 2);
-  });
 });
 
 describe('nodes without a zone', () => {
   /** The first node is on the host `memory`. */
   async function startOn(...hosts: string[]): Promise<MemoryCluster> {
-    const cluster = await clusterAtPreviousLevel(8, { nodes: 1 });
+    const cluster = await MemoryCluster.start({ nodes: 1, settings: { partitions: 8 } });
     for (const [at, host] of hosts.entries()) await cluster.add({}, `${host}:${9000 + at}`);
     await cluster.settled();
     return cluster;
@@ -159,16 +149,17 @@ describe('nodes without a zone', () => {
       .map(({ replicas }) => new Set(replicas.map((one) => hosts.get(one.nodeId))).size);
   }
 
-  it('spread over their hosts with the upgrade, if each has room for its share', async () => {
+  it('of level 11 spread over their hosts only with the upgrade, and if each has room for its share', async () => {
     const hosts = ['memory', 'memory', 'b', 'b', 'b', 'c'];
     await using cluster = await startOn(...hosts);
-    // The nodes restart with the new release, and the upgrade follows at once.
-    for (const [at, member] of cluster.nodes.slice(1).entries()) {
-      await cluster.stop(member);
-      Object.assign(member.store, { sizeBytes: async () => 1000 });
-      await cluster.restart(member, undefined, `${hosts[at]}:${9000 + at}`);
-      await cluster.settled();
+    for (const member of cluster.nodes) await cluster.stop(member);
+    for (const { store } of cluster.nodes) {
+      await rewriteRecord(store, { featureLevel: 11 });
+      Object.assign(store, { sizeBytes: async () => 1000 });
     }
+    const peerAddresses = [undefined, ...hosts.map((host, at) => `${host}:${9000 + at}`)];
+    await Promise.all(cluster.nodes.map((one, at) => cluster.restart(one, undefined, peerAddresses[at])));
+    await cluster.settled();
     const [first, lone] = [cluster.nodes[0]!, cluster.nodes[6]!];
     const upgrade = (checkOnly: boolean) => first.node.admin.upgrade({ checkOnly }, anyCall);
     expect(Math.min(...hostCounts(first))).toBeLessThan(3);
@@ -188,7 +179,7 @@ describe('nodes without a zone', () => {
     await expect(upgrade(false)).rejects.toThrow(
       `node ${shortId(lone.id)} does not say how much room it has`,
     );
-    expect(first.node.record!.featureLevel).toBe(PREVIOUS_LEVEL);
+    expect(first.node.record!.featureLevel).toBe(11);
 
     await cluster.restart(lone, undefined, 'c:9005');
     expect((await cluster.patiently(() => upgrade(false))).featureLevel).toBe(FEATURE_LEVEL);
@@ -200,7 +191,6 @@ describe('nodes without a zone', () => {
   it('are reported if a partition cannot survive the loss of a host', async () => {
     await using cluster = await startOn('b', 'b');
     const [first] = cluster.nodes as [MemoryNode];
-    await cluster.patiently(() => first.node.admin.upgrade({ checkOnly: false }, anyCall));
     expect((await findingsAt(first)).critical_zone).toBe(
       'losing host b would stop 8 partitions (0-7). Run nodes on at least three hosts',
     );
