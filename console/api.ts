@@ -23,6 +23,8 @@ export class ApiError extends Error {
   /** How far that build is, such as `42 %`. */
   readonly progress: string | undefined;
   readonly hasSessionEnded: boolean;
+  /** Retention has dropped events that a feed had not sent yet. */
+  readonly isBehindTruncation: boolean;
   /** The node serves only its own machine, so no token can help yet. */
   readonly hasNoAccounts: boolean;
   /** The first value of an event that its schema has refused. */
@@ -40,6 +42,7 @@ export class ApiError extends Error {
     this.status = status;
     this.retryable = retryable;
     this.hasSessionEnded = details?.hasSessionEnded !== undefined;
+    this.isBehindTruncation = details?.reason === 'truncated';
     this.hasNoAccounts = details?.hasNoAccounts !== undefined;
     this.httpPort = details?.httpPort?.toString();
     const { path, reason } = details ?? {};

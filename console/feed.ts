@@ -61,6 +61,10 @@ export async function followFeed(
   const path = withQuery('feed', { aggregate: query.aggregate, type: query.type, redactions: true });
   /** Undefined: begin again with the latest events. */
   let lastId: string | undefined;
+  const skip = () => {
+    lastId = undefined;
+    listener.onSkip();
+  };
   while (!leaving.aborted) {
     const watchdog = new Watchdog();
     const signal = AbortSignal.any([leaving, watchdog.signal]);
@@ -77,7 +81,10 @@ export async function followFeed(
         watchdog.restart();
         if (data === undefined) continue;
         // The next request gets the problem as its answer, if it lasts.
-        if (event === 'problem') break;
+        if (event === 'problem') {
+          if (new ApiError(JSON.parse(data)).isBehindTruncation) skip();
+          break;
+        }
         lastId = id ?? lastId;
         if (event === undefined) listener.onEvent(JSON.parse(data));
         if (event === 'removed' || event === 'redacted') {
@@ -86,17 +93,15 @@ export async function followFeed(
           // A new list has the event as it is now, and the events of the customers that were not meant.
           if (event === 'redacted' || erasure.customerId === undefined) lastId = undefined;
         }
-        if (isTooFast()) {
-          lastId = undefined;
-          listener.onSkip();
-        }
+        if (isTooFast()) skip();
         if (lastId === undefined) break;
       }
     } catch (error) {
       if (leaving.aborted) return;
       const failure = error instanceof ApiError ? error : new Error('the connection to the node broke');
       listener.onStatus(watchdog.signal.reason ?? failure);
-      if (error instanceof ApiError && !error.retryable) return;
+      if (error instanceof ApiError && error.isBehindTruncation) skip();
+      else if (error instanceof ApiError && !error.retryable) return;
     } finally {
       watchdog.stop();
     }

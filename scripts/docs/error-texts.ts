@@ -38,9 +38,9 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   INVALID_CHECKPOINT: {
     region: 'request',
     meaning:
-      'The checkpoint is damaged, belongs to another cluster, or is newer than the backup or copy that the store was restored from.',
+      'The checkpoint is damaged, belongs to another cluster, lies behind truncated events, or is newer than the backup or copy that the store was restored from.',
     remedy:
-      '[After a restore](client.md#after-a-restore), use `details.checkpoint`. Otherwise start from now or from the beginning.',
+      'After a [restore](client.md#after-a-restore) or a [truncation](client.md#after-a-truncation), use `details.checkpoint`. Otherwise start from now or from the beginning.',
   },
   INVALID_SESSION_TOKEN: {
     region: 'request',

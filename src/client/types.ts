@@ -172,6 +172,9 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
   /**
    * Follows the events of all customers. Each stream's events arrive in order.
    *
+   * The iteration fails with INVALID_CHECKPOINT if retention has dropped events that the subscriber has not received.
+   * `details.checkpoint` then continues with the remaining ones.
+   *
    * After a restore, the iteration fails with INVALID_CHECKPOINT if the subscriber may have seen events that the backup
    * lacks. `details.reason` is one of:
    * - `newerThanBackup`: the subscriber had read past the end of the backup.

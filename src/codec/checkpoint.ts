@@ -19,6 +19,8 @@ export interface Checkpoint {
   cursors: ReadonlyMap<number, Uint8Array>;
   /** In an HTTP feed that has an end: the events and removals that may still follow. */
   remaining?: number;
+  /** The subscriber does without the events that are truncated when it resumes. */
+  acceptsTruncations?: boolean | undefined;
 }
 
 /** See `Cursor` in proto/ringfold/internal/storage.proto. */
@@ -35,6 +37,7 @@ function cursorToMessage(cursor: Cursor): ringfold.internal.ICursor {
     sentEvents: sentEvents || undefined,
     toIndex: scan?.toIndex,
     appliedIndexMin: appliedIndexMin || undefined,
+    acceptedIndex: cursor.acceptedIndex,
     mark: mark || undefined,
     rangeStart: range?.start || undefined,
     rangeEnd: range?.end,
@@ -78,11 +81,12 @@ function inheritedFromMessage(
 
 function cursorFromMessage(message: CursorMessage): Cursor {
   const { fromIndex, sentEvents, toIndex, customerId, aggregateType, revision, appliedIndexMin } = message;
-  const { mark, rangeStart, rangeEnd } = message;
+  const { acceptedIndex, mark, rangeStart, rangeEnd } = message;
   const begun = {
     fromIndex,
     sentEvents,
     ...(appliedIndexMin > 0 && { appliedIndexMin }),
+    ...(acceptedIndex > 0 && { acceptedIndex }),
     ...(mark > 0 && { mark }),
     ...(rangeEnd > 0 && { range: { start: rangeStart ?? 0, end: rangeEnd } }),
   };
@@ -102,6 +106,7 @@ export function encodeCheckpoint(checkpoint: Checkpoint): string {
     clusterId: checkpoint.clusterId,
     parts,
     remaining: checkpoint.remaining,
+    acceptsTruncations: checkpoint.acceptsTruncations,
   };
   return checkpointSeal.close(messages.Checkpoint.encode(message).finish());
 }
@@ -118,9 +123,20 @@ export function decodeCheckpoint(text: string): Checkpoint {
     );
   }
   const cursors = new Map(message.parts.map((part) => [part.partition ?? 0, part.cursor ?? NO_CURSOR]));
-  const { clusterId, remaining } = message;
-  return { clusterId, cursors, ...(remaining != null && { remaining }) };
+  const { clusterId, remaining, acceptsTruncations } = message;
+  return {
+    clusterId,
+    cursors,
+    ...(remaining != null && { remaining }),
+    ...(acceptsTruncations && { acceptsTruncations }),
+  };
 }
+
+/**
+ * The longest checkpoint that an error offers. An error has limited room on the wire, and a truncated checkpoint is
+ * useless.
+ */
+export const OFFER_LENGTH_MAX = 1450;
 
 const NO_CURSOR = new Uint8Array(0);
 

@@ -18,7 +18,7 @@ import type {
 import { decodeAppendEntry, encodeAppendEntry } from './append-entry.js';
 import { ringfold } from './generated/messages.js';
 import { restorationFromMessage, restorationSizeBytes, restorationToMessage } from './restoration.js';
-import { decodeCommit, encodeCommit } from './rows.js';
+import { decodeCommit, encodeCommit, lastCommitOf } from './rows.js';
 import { setFromMessage, setSizeBytes, setToMessage } from './set-entry.js';
 import { knownAppendFromWire } from './wire/history.js';
 import { redactionFromWire, redactionToWire } from './wire/redaction.js';
@@ -260,6 +260,7 @@ function truncationToMessage({ before, ...truncation }: TruncationEntry) {
     recordedAtMs,
     nextAppendId: nextAppendId.length === 0 ? undefined : nextAppendId,
     foldedAtIndex: truncation.foldedAtIndex,
+    lastCommit: truncation.lastCommit,
   };
 }
 
@@ -275,6 +276,7 @@ function truncationFromMessage(
     countedIndex: message.countedIndex ?? 0,
     nextAppendId: message.nextAppendId ?? NO_BYTES,
     ...(message.foldedAtIndex && { foldedAtIndex: message.foldedAtIndex }),
+    ...lastCommitOf(message),
     before: {
       revision: firstRevision - 1,
       stateVersion: message.stateVersion ?? 0,

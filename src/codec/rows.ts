@@ -209,7 +209,14 @@ function removedStream(stream: ringfold.internal.TombstoneRow.IStream): RemovedS
     ...(stream.originIndex && { originIndex: stream.originIndex }),
     ...(stream.isTakenBack && { isTakenBack: true }),
     ...auditOf(stream),
+    ...lastCommitOf(stream),
   };
+}
+
+export function lastCommitOf({ lastCommit }: { lastCommit?: ringfold.internal.ICommitIndexes | null }) {
+  if (lastCommit == null) return undefined;
+  const { index, originIndex } = lastCommit;
+  return { lastCommit: { index: index ?? 0, ...(originIndex && { originIndex }) } };
 }
 
 export function encodeAppendRecord(record: AppendRecord, scratch?: Scratch): Uint8Array {

@@ -58,6 +58,7 @@ export function shortenCheckpoint({ cursors }: Checkpoint): ShortCheckpoint {
   const wanted = [
     ...newestFirst.filter(([, cursor]) => isAmid(cursor) || cursor.inherited?.some(isAmid)),
     ...newestFirst.slice(0, MARKED_CURSORS),
+    ...newestFirst.slice(MARKED_CURSORS).filter(([, cursor]) => cursor.acceptedIndex && !isAmid(cursor)),
   ];
   const whole = new Map<number, Uint8Array>();
   let freeBytes = WHOLE_BYTES_MAX;

@@ -11,7 +11,10 @@ export const FEATURE_LEVEL = 13;
  * What this release's level brings, by name. Write each level as a number. Then the next release cannot move a flag along
  * by mistake, and a test tells it which flags to delete.
  */
-export const FEATURE_LEVELS = {} as const;
+export const FEATURE_LEVELS = {
+  /** A subscription fails at events that retention has dropped, and a cursor records which gaps it has accepted. */
+  wholeSubscriptions: 13,
+} as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */
 export const PREVIOUS_LEVEL = FEATURE_LEVEL - 1;

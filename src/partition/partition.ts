@@ -27,6 +27,7 @@ import { type RemovalEnvironment, Removals } from './erasure/removals.js';
 import { RemovedKeysJob } from './erasure/removed-keys-job.js';
 import { TotalsCatchUp } from './erasure/totals-catch-up.js';
 import { Feeds } from './feed/subscriber-feeds.js';
+import type { FeedEnvironment } from './feed/truncation-gaps.js';
 import { Histories } from './history/histories.js';
 import type { Job, JobRunner } from './jobs.js';
 import { type CopyEnvironment, PartitionCopy } from './partition-copy.js';
@@ -57,6 +58,7 @@ import { PartitionStateMachine } from './write/state-machine.js';
 /** What all partitions of a node share. */
 export interface PartitionEnvironment
   extends CopyEnvironment,
+    FeedEnvironment,
     ViewEnvironment,
     RemovalEnvironment,
     RetentionEnvironment,
@@ -147,7 +149,7 @@ export class Partition {
       this.removals,
       (entries, writes) => this.views.pace(entries, writes),
     );
-    this.feeds = new Feeds(copy, model, foundedRange);
+    this.feeds = new Feeds(copy, environment, foundedRange);
     this.histories = new Histories(copy, positions, environment);
     this.consumers = new PartitionConsumers(copy, environment.jobs, this.writes, environment);
     this.backupRestore = new PartitionRestore(copy, model);

@@ -243,6 +243,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
         viewVersions,
+        featureLevel: () => catalog.featureLevel,
         slowViews: new SlowViews(clock),
         writePacer: new WritePacer(clock),
         finishedRestoreId: () => this.gate.restore?.restoreId,

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { connect, customer, defineProjection } from '../../src/client/index.js';
 import { PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
+import { meter } from '../contract/meter-node.js';
 import { backUp } from '../support/back-up-and-restore.js';
 import { nodeWithFailedSegment } from '../support/failed-segment.js';
 import { grpcTap } from '../support/grpc-tap.js';
@@ -102,6 +103,11 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
 
   it('names stale segments', async () => {
     await passes('stale_segments', { NODE_ADDRESS: (await nodeWithFailedSegment()).address });
+  });
+
+  it('goes on past a truncation, with more partitions than a node can offer a checkpoint for', async () => {
+    const { address } = await node({ partitions: 128, aggregates: [meter({ retain: { maxCount: 10 } })] });
+    await passes('truncation', { NODE_ADDRESS: address });
   });
 
   it('has its license and its types', async () => {

@@ -15,14 +15,17 @@ export interface Meter {
 const schema = z.strictObject({ value: z.int(), note: z.string() });
 export type MeterDefinition = AggregateDefinition<'meter', Meter, { measured: typeof schema }>;
 
+export const measured: MeterDefinition['events']['measured'] = {
+  schema,
+  fold: ({ sum }, { data }) => ({ sum: sum + data.value, last: data.note }),
+};
+
 export const meter = (more: Partial<MeterDefinition> = {}) =>
   defineAggregate({
     type: 'meter',
     stateVersion: 1,
     initial: { sum: 0, last: '' } as Meter,
-    events: {
-      measured: { schema, fold: ({ sum }, { data }) => ({ sum: sum + data.value, last: data.note }) },
-    },
+    events: { measured },
     retain: { maxCount: 100 },
     ...more,
   });

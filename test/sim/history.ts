@@ -56,6 +56,8 @@ export interface ToldEvent {
   readonly revision: number;
   readonly appendId: string;
   readonly toldAt?: number;
+  /** With retention: it is the first of its stream, or the subscriber has accepted a gap since the previous one. */
+  readonly mayFollowTruncation?: boolean;
 }
 
 export interface ToldRecord extends ToldEvent {

@@ -347,7 +347,11 @@ class Simulation {
       const { partitionCount } = this.options.subject.subscriptions!;
       const partitions = random.chance(0.7) ? [] : [random.below(partitionCount)];
       const record = history.subscriber(`subscriber${at + 1}`, partitions);
-      return new SimSubscriber(record, nodeIds, network, random, history, this);
+      const options = {
+        hasLoneReplicas: this.hasLoneReplicas,
+        hasRetention: this.profile.tuning.retainedEvents > 0,
+      };
+      return new SimSubscriber(record, nodeIds, network, random, history, options);
     });
   }
 

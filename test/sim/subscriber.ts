@@ -1,6 +1,7 @@
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { itemsOf } from '../../src/client/calls/subscription-items.js';
 import type { RemovalItem, SubscriptionItem } from '../../src/client/types.js';
+import { isBehindTruncation } from '../../src/codec/truncated-checkpoint.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { checkClientError } from './checkers/client-errors.js';
@@ -29,6 +30,10 @@ const LEAVE_AFTER_EVENTS_MAX = 20;
 const BUSY_PROBABILITY = 0.05;
 const BUSY_MS_MEAN = 20;
 
+interface SubscriberOptions extends Pick<ClientOptions, 'hasLoneReplicas'> {
+  readonly hasRetention: boolean;
+}
+
 /**
  * Follows all partitions, or one, from the beginning: for a while through any node, then, from where it was, through
  * any other. What it has done with is behind its checkpoint, which it does not look into.
@@ -40,12 +45,14 @@ export class SimSubscriber {
   private readonly nodeIds: readonly string[];
   private readonly random: Prng;
   private readonly history: History;
-  private readonly options: Pick<ClientOptions, 'hasLoneReplicas'>;
+  private readonly options: SubscriberOptions;
   /** After the last item that it was told of, or a step without any that came later. */
   private reached: { readonly checkpoint: string } | undefined;
   private stopFollowing: () => void = () => undefined;
   private isFinishing = false;
   private isBusy = true;
+  /** The streams of which it has got an event since it last accepted a gap. */
+  readonly #continued = new Set<string>();
 
   constructor(
     record: SubscriberRecord,
@@ -53,7 +60,7 @@ export class SimSubscriber {
     network: SimNetwork,
     random: Prng,
     history: History,
-    options: Pick<ClientOptions, 'hasLoneReplicas'>,
+    options: SubscriberOptions,
   ) {
     this.options = options;
     this.record = record;
@@ -125,11 +132,23 @@ export class SimSubscriber {
     try {
       return await this.take(steps, node, isLast);
     } catch (thrown) {
+      if (isBehindTruncation(thrown)) {
+        this.#acceptGap(thrown);
+        return false;
+      }
       if (thrown instanceof RingfoldError && thrown.code === 'INVALID_CHECKPOINT')
         throw new Violation('subscriptions', `${node} refuses ${this.name}'s checkpoint: ${thrown.message}`);
       checkClientError(thrown, `${this.name} subscribes at ${node}`, this.options);
       return false;
     }
+  }
+
+  #acceptGap({ details, message }: RingfoldError): void {
+    const last = this.record.told.findLast(({ key }) => key === details.customerId);
+    if (last !== undefined && last.revision + 1 >= Number(details.firstRevision))
+      throw new Violation('subscriptions', `${this.name} has got revision ${last.revision}, but: ${message}`);
+    this.reached = { checkpoint: String(details.checkpoint) };
+    this.#continued.clear();
   }
 
   private request(): Uint8Array {
@@ -177,7 +196,10 @@ export class SimSubscriber {
 
   private note({ event }: SubscriptionItem & { kind: 'event' }, askedAt: number): void {
     const { tag } = event.data as { tag: string };
-    const told = { key: event.customerId, revision: Number(event.revision), appendId: tag };
+    const key = event.customerId;
+    const mayFollowTruncation = this.options.hasRetention && !this.#continued.has(key);
+    this.#continued.add(key);
+    const told = { key, revision: Number(event.revision), appendId: tag, mayFollowTruncation };
     this.history.told(this.record, told, askedAt);
   }
 }

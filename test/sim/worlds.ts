@@ -410,7 +410,6 @@ export function manySubscribers(profile: FaultProfile): FaultProfile {
     valueClientCount: 0,
     askerCount: 0,
     consumerCount: 0,
-    // The checker expects every event, so retention must not truncate any.
     tuning: { ...profile.tuning, tailCommitsMax: 4, stepEventsMax: 3, retainedEvents: 0 },
   };
 }
@@ -418,6 +417,11 @@ export function manySubscribers(profile: FaultProfile): FaultProfile {
 /** The same, and customers are removed meanwhile. */
 export function subscribersAndRemovals(profile: FaultProfile): FaultProfile {
   return { ...manySubscribers(profile), clientRemoveProbability: 0.05 };
+}
+
+/** Retention overtakes subscribers. */
+export function subscribersAndCuts(profile: FaultProfile): FaultProfile {
+  return { ...manyCuts(manySubscribers(profile)), subscriberCount: 2 };
 }
 
 /** Clients put, read and delete values, while others append. */

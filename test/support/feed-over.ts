@@ -35,6 +35,7 @@ export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Fe
     read: (read) => read(),
     changedHashes: () => undefined,
     customerIdOf: async () => undefined,
+    holdCustomer: () => undefined,
     head: ({ customerId }, aggregateType) => {
       const firstRevision = firstRevisionOf(customerId, aggregateType);
       return firstRevision === undefined ? undefined : ({ firstRevision } as StreamHead);

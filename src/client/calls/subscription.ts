@@ -1,5 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { decodeCheckpoint } from '../../codec/checkpoint.js';
+import { isBehindTruncation, offering, pastTruncations } from '../../codec/truncated-checkpoint.js';
 import { checkAsksForRemovals } from '../../codec/wire/subscribe.js';
 import type { SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -120,6 +121,9 @@ export class GrpcSubscription implements Subscription<Item> {
         // A node only ends a subscription with an error, so treat a clean end as a break.
         throw new RingfoldError('UNAVAILABLE', 'the node ended the subscription');
       } catch (thrown) {
+        // A node cannot offer a long checkpoint, because an error has limited room.
+        if (isBehindTruncation(thrown) && thrown.details.checkpoint === undefined && this.received !== '')
+          throw offering(thrown, pastTruncations(this.received));
         await this.askAgain(RingfoldError.from(thrown));
       }
     }

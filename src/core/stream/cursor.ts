@@ -13,6 +13,8 @@ export interface Cursor {
    * it, in the cursor that starts a subscription. No returned cursor has it.
    */
   appliedIndexMin?: number;
+  /** The subscriber does without the events of truncations up to this index. A feed lowers it to its applied index. */
+  acceptedIndex?: number | undefined;
   /** The term mark at `reachedIndex`. Absent in cursors from before marks existed. */
   mark?: number;
   /** The partition's range. Absent if it is still the range at the cluster's founding. */
@@ -20,6 +22,9 @@ export interface Cursor {
   /** The reader's positions from before a restore. They apply until `fromIndex` reaches the index of the restored rows. */
   inherited?: readonly InheritedCursor[];
 }
+
+/** The `acceptedIndex` of a subscriber who does without all events that are truncated when its feed opens. */
+export const ACCEPTS_ALL = Number.MAX_SAFE_INTEGER;
 
 /** A position from before a restore, for the customers of a range. Its indexes are origin indexes. */
 export interface InheritedCursor extends Pick<Cursor, 'fromIndex' | 'sentEvents' | 'scan'> {

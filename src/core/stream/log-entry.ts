@@ -15,7 +15,7 @@ import type {
 } from '../customer-store.js';
 import type { KeyRange } from '../key-range.js';
 import type { Redaction } from '../redaction.js';
-import type { Commit, FoldedState } from './records.js';
+import type { Commit, CommitIndexes, FoldedState } from './records.js';
 import type { RemovalGuarded } from './removal-guard.js';
 
 /**
@@ -166,6 +166,8 @@ export interface TruncationEntry extends EntryBase, RemovalGuarded {
   before: FoldedState;
   /** The applied index when `before` was folded. The entry is refused if the stream was redacted since. */
   foldedAtIndex?: number;
+  /** The last commit that is dropped. A subscriber who has not passed it has missed events. */
+  lastCommit?: CommitIndexes;
 }
 
 /** Restores data that was stored elsewhere or earlier, without changing it. */

@@ -87,7 +87,12 @@ export interface RemovedStream {
    * customer's removal.
    */
   isTakenBack?: boolean;
+  /** For a truncation, the last commit that it has dropped. Absent if an older release or a recovery has recorded it. */
+  lastCommit?: CommitIndexes | undefined;
 }
+
+/** The place of a commit in the log. Its index is 0 if this store never had the commit. */
+export type CommitIndexes = Pick<Commit, 'index' | 'originIndex'>;
 
 /** The type that a recovery gives to a removed stream whose real type is lost. No stream has an empty type. */
 export const UNKNOWN_TYPE = '';

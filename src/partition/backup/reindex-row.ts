@@ -10,7 +10,7 @@ import {
   encodeTombstone,
 } from '../../codec/rows.js';
 import { RESTORED_BUILD } from '../../core/stream/counted-revisions.js';
-import { type RemovedStream, removedValueVersion, valueVersionOf } from '../../core/stream/records.js';
+import { type CommitIndexes, removedValueVersion, valueVersionOf } from '../../core/stream/records.js';
 import type { BackupRow, BackupRowKind } from './backup-rows.js';
 
 type Reindex = (value: Uint8Array, index: number, sourceIndexBase: number) => Uint8Array;
@@ -61,25 +61,24 @@ export function reindexRow(
 export function contentOfRow({ kind, value }: BackupRow): Uint8Array {
   if (kind === 'commit') return outlineOfCommit(value).content;
   if (kind !== 'tombstone') return REINDEXERS[kind](value, 1, 0);
-  return reindexTombstone(withoutCounts(value), 1, () => undefined);
-}
-
-/** Returns a tombstone without its record of what projections have counted, which a restore below level 12 dropped. */
-function withoutCounts(value: Uint8Array): Uint8Array {
-  const { counted, ...rest } = decodeTombstone(value);
-  return counted === undefined ? value : encodeTombstone(rest);
+  // Digests must agree with those of earlier releases, which drop the counts or a truncation's last commit.
+  const { cuts, ...tombstone } = decodeTombstone(value);
+  const shared = { ...tombstone, counted: undefined, cuts: cuts?.map(({ lastCommit: _, ...cut }) => cut) };
+  return reindexTombstone(encodeTombstone(shared), 1, () => undefined);
 }
 
 function reindexTombstone(
   value: Uint8Array,
   index: number,
-  originIndexOf: (removal: Pick<RemovedStream, 'index' | 'originIndex'>) => number | undefined,
+  originIndexOf: (place: CommitIndexes) => number | undefined,
 ): Uint8Array {
   const tombstone = decodeTombstone(value);
   const { streams, cuts, redactions, counted, customerRemovedIndex } = tombstone;
+  const reindexed = (commit: CommitIndexes | undefined) =>
+    commit?.index ? { index, originIndex: originIndexOf(commit) } : commit;
   return encodeTombstone({
     streams: streams.map((stream) => ({ ...stream, index, originIndex: originIndexOf(stream) })),
-    ...(cuts && { cuts: cuts.map((cut) => ({ ...cut, index })) }),
+    ...(cuts && { cuts: cuts.map((cut) => ({ ...cut, index, lastCommit: reindexed(cut.lastCommit) })) }),
     redactions: redactions?.map((one) => ({ ...one, index, originIndex: originIndexOf(one) })),
     counted: counted?.map((stream) => ({
       ...stream,

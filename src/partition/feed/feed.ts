@@ -9,6 +9,8 @@
  *
  * Restored rows share one index and are never in the tail. The scan leaves out what the inherited cursors had passed.
  *
+ * Truncated events are not sent. A subscriber's feed fails if it lacks some (`truncation-gaps.ts`).
+ *
  * No iterator is held between steps, so a slow subscriber does not delay erasure. The tail is held from the beginning
  * of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
  */
@@ -39,6 +41,7 @@ import {
   tombstonesAfter,
 } from './removal-scan.js';
 import { SkippingScan } from './skipping-scan.js';
+import type { TruncationGaps } from './truncation-gaps.js';
 
 /** What a feed uses of its scope. */
 export type FeedScope = Pick<
@@ -56,6 +59,7 @@ export type FeedScope = Pick<
   | 'page'
   | 'changedHashes'
   | 'head'
+  | 'holdCustomer'
   | 'customerIdOf'
   | 'slice'
   | 'nextSlice'
@@ -100,15 +104,21 @@ export class Feed {
   private changed: { hashes: Uint32Array | undefined } | undefined;
   /** Customers that were read together with the scan's current page. */
   private pageCustomers: ReadonlyMap<string, CustomerRecord> | undefined;
+  readonly #gaps: TruncationGaps | undefined;
+  /** The end of the scan for which `#gaps` was loaded. */
+  #loadedForIndex: number | undefined;
 
+  /** @param gaps only for a subscriber. Retention waits for views and consumers */
   constructor(
     scope: FeedScope,
     model: Model,
     filter: FeedFilter,
     cursor: Cursor,
     encodeCursor: EncodeCursor,
+    gaps?: TruncationGaps,
   ) {
     scope.check();
+    this.#gaps = gaps;
     const { inherited, ...own } = cursor;
     const withRemovals = filter.removals === true;
     this.passedBefore =
@@ -168,6 +178,7 @@ export class Feed {
   /**
    * Returns the next events, up to a bound. The step is empty if there are none, or the filter wants none that it
    * passed.
+   * @throws INVALID_CHECKPOINT if a subscriber has missed truncated events. The feed must then not be read on
    */
   async step(): Promise<FeedStep> {
     const step = await withRows(
@@ -251,7 +262,9 @@ export class Feed {
    */
   private isCutOff(entry: TailCommit): boolean {
     const { customerId, aggregateType, firstRevision } = entry;
-    return this.mayBeCutOff(entry) && firstRevision < (this.firstRevisionOf(customerId, aggregateType) ?? 0);
+    if (!this.mayBeCutOff(entry)) return false;
+    const isTruncated = firstRevision < (this.firstRevisionOf(customerId, aggregateType) ?? 0);
+    return isTruncated && (this.#gaps?.skips(entry) ?? true);
   }
 
   private mayBeCutOff({ aggregateType, index }: TailCommit): boolean {
@@ -268,7 +281,7 @@ export class Feed {
     if (this.needsScan || fromIndex >= this.beganAtIndex) return;
     for (const entry of this.scope.tail.after(fromIndex, STEP_COMMITS_MAX, STEP_TAIL_BYTES_MAX))
       if (!isRemoval(entry) && this.mayBeCutOff(entry))
-        hold.add(this.scope.keys.customer(addressOf(entry.customerId)));
+        this.scope.holdCustomer(addressOf(entry.customerId), hold);
   }
 
   /**
@@ -336,6 +349,8 @@ export class Feed {
   private async stepScan(): Promise<FeedStep> {
     const scan = this.position.scan ?? this.beginScan();
     if (this.filter.removals && !hasPassedAll(scan)) return await this.scanRemovals(scan);
+    if (this.#loadedForIndex !== scan.toIndex) await this.#gaps?.load();
+    this.#loadedForIndex = scan.toIndex;
     const step = new FeedStep(this.source, this.filter);
     const reading = this.openScan('commit', await this.scanRange(scan), scan.toIndex);
     try {
@@ -348,7 +363,11 @@ export class Feed {
         else if (this.filter.toleratesRemoved && this.passedIndex === undefined && !this.scope.remote)
           this.pageCustomers = await customersOfCommits(this.scope, rows);
         const pass = () => rows.length > 0 && this.passRows(rows, scan.toIndex, step);
-        if (!(await withRows(this.scope, pass, expectCustomers(this.scope, rows)))) break;
+        const expect = (hold: RowHold) => {
+          expectCustomers(this.scope, rows)(hold);
+          this.#gaps?.expect(rows, hold);
+        };
+        if (!(await withRows(this.scope, pass, expect))) break;
         passed += rows.length;
       }
     } finally {
@@ -375,9 +394,17 @@ export class Feed {
   private async passRows(rows: readonly Row[], toIndex: number, step: FeedStep): Promise<boolean> {
     const { fromIndex, sentEvents, scan } = this.position;
     let skippedFrom = 0;
+    let checked: StreamKeyParts | undefined;
     for (let at = 0; at < rows.length; at++) {
       const row = rows[at]!;
-      if (indexOfCommit(row.value) <= fromIndex || !this.mayBeWanted(row)) {
+      const isNew = indexOfCommit(row.value) > fromIndex;
+      if (!isNew || !this.mayBeWanted(row)) {
+        // Wanted events may have been truncated before an unwanted one. One check for each stream of the page is enough.
+        const stream = isNew ? this.#gaps?.streamOf(row.key) : undefined;
+        if (stream !== undefined && !isSameStream(stream, checked)) {
+          this.#checkGap(stream, row, this.streamStart(stream.customerId, stream.aggregateType));
+          checked = stream;
+        }
         this.lastKey = row.key;
         // Only the last row of a page is needed as the place where a scan resumes.
         if (at < rows.length - 1) continue;
@@ -470,6 +497,7 @@ export class Feed {
     const { customerId, aggregateType, firstRevision } = key;
     const commit = decodeCommit(row.value);
     const streamStart = this.streamStart(customerId, aggregateType);
+    this.#checkGap(key, row, streamStart);
     const isRemoved = firstRevision < streamStart;
     const isShown = !isRemoved && this.hasAggregate(aggregateType);
     const isWanted = !isRemoved && commit.index > fromIndex && commit.index <= toIndex;
@@ -500,6 +528,12 @@ export class Feed {
     }
     passUpTo(Math.max(passedRevision, firstRevision + commit.events.length - 1));
     return true;
+  }
+
+  #checkGap(key: StreamKeyParts, row: Row, streamStart: number): void {
+    if (streamStart === 0 || key.firstRevision > streamStart) return;
+    const { position, lastShown, passedBefore } = this;
+    this.#gaps?.check(key, row, { position, isLastShown: isSameStream(key, lastShown), passedBefore });
   }
 
   /** Decodes the last of `rows`, as far as they are live commits of the stream of `next` and new to this feed. */
@@ -537,6 +571,13 @@ export class Feed {
 
 function placedOf({ customerId, aggregateType, firstRevision, row }: TailCommit): PlacedCommit {
   return { customerId, aggregateType, firstRevision, commit: decodeCommit(row) };
+}
+
+function isSameStream(
+  one: StreamKeyParts,
+  other: Pick<StreamKeyParts, 'customerId' | 'aggregateType'> | undefined,
+): boolean {
+  return one.customerId === other?.customerId && one.aggregateType === other.aggregateType;
 }
 
 function after(index: number): Cursor {

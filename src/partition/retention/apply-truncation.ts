@@ -19,7 +19,7 @@ import { type AppendDecision, ERASED_BY_REDACTION } from '../write/apply-append.
 /**
  * Decides a truncation. Apart from the state that it keeps, it is a removal of the oldest events: the tombstone records
  * them, so that their append ids are answered as before, and an erasure row has them cleared from disk. Feeds do not
- * report it. All reading comes before the first `put`.
+ * report it, but fail for a subscriber who lacks the events (`truncation-gaps.ts`). All reading comes before the first `put`.
  */
 export function applyTruncation(
   entry: TruncationEntry,
@@ -49,7 +49,15 @@ export function applyTruncation(
     goneOf(tombstone, aggregateType)?.lastRevision ?? -1,
   );
   const before = { ...entry.before, revision: lastRevision };
-  const cut: RemovedStream = { aggregateType, lastRevision, lastRecordedAtMs: before.recordedAtMs, index };
+  const lastCommit = head === undefined ? { index: 0 } : entry.lastCommit;
+  const lastRecordedAtMs = before.recordedAtMs;
+  const cut: RemovedStream = {
+    aggregateType,
+    lastRevision,
+    lastRecordedAtMs,
+    index,
+    ...(lastCommit && { lastCommit }),
+  };
   const others = (tombstone?.cuts ?? []).filter((one) => one.aggregateType !== aggregateType);
   rows.putTombstone(batch, address, { streams: [], ...tombstone, cuts: [...others, cut] });
   batch.put(keys.cut(address, aggregateType), encodeFoldedState(before));

@@ -86,6 +86,7 @@ interface FoundCommit {
   readonly lastRevision: number;
   readonly recordedAtMs: number;
   readonly index: number;
+  readonly originIndex: number | undefined;
 }
 
 /**
@@ -240,8 +241,9 @@ export class RetentionJob implements Job {
         revision: firstRevision - 1,
       }),
     );
+    const last = await this.commitWith(scope, address, head, firstRevision - 1);
     // It was removed meanwhile.
-    if (found.status !== 'found') return true;
+    if (found.status !== 'found' || last === undefined) return true;
     // Check again, because a view's build may have begun during the fold.
     if (this.views.isBuilding(aggregateType)) return false;
     const { folded: before } = found;
@@ -260,6 +262,7 @@ export class RetentionJob implements Job {
       nextAppendId: NO_BYTES,
       before,
       foldedAtIndex,
+      lastCommit: { index: last.index, originIndex: last.originIndex },
     });
     return true;
   }
@@ -297,8 +300,14 @@ export class RetentionJob implements Job {
     });
     if (row === undefined) return undefined;
     const { firstRevision } = parseStreamKey(row.key)!;
-    const { events, recordedAtMs, index } = decodeCommit(row.value);
-    return { firstRevision, lastRevision: firstRevision + events.length - 1, recordedAtMs, index };
+    const { events, recordedAtMs, index, originIndex } = decodeCommit(row.value);
+    return {
+      firstRevision,
+      lastRevision: firstRevision + events.length - 1,
+      recordedAtMs,
+      index,
+      originIndex,
+    };
   }
 
   /**

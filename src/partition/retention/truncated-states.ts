@@ -26,6 +26,15 @@ export function stateBefore(
   return cut !== undefined && cut.revision >= firstRevision - 1 ? cut : undefined;
 }
 
+/** Returns the aggregates of which the partition has ever had a truncated stream. */
+export async function truncatedAggregates(source: RowReader): Promise<Set<string>> {
+  const truncated = new Set<string>();
+  const versions = new RowCursor(source, source.keys.all('cutVersion'));
+  for (let row = await versions.next(); row !== undefined; row = await versions.next())
+    truncated.add(parseTruncationVersionKey(row.key).aggregateType);
+  return truncated;
+}
+
 /** The state as the model has it now. @throws MODEL_OUTDATED, FOLD_FAILED */
 export function inNewestVersion<State extends StateBefore>(cut: State, aggregate: Aggregate): State {
   const { stateVersion } = aggregate;

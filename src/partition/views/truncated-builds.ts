@@ -13,8 +13,8 @@ import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';
 import { headOf, type RemovedStream } from '../../core/stream/records.js';
 import type { PartitionScope } from '../partition-scope.js';
-import { stateBefore } from '../retention/truncated-states.js';
-import { customerAddress, parseStreamKey, parseTruncationVersionKey } from '../rows/keys.js';
+import { stateBefore, truncatedAggregates } from '../retention/truncated-states.js';
+import { customerAddress, parseStreamKey } from '../rows/keys.js';
 import { expectCustomers, withRows } from '../rows/prefetch-rows.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type Derived, idOf, noChangeOf } from './derive-step.js';
@@ -41,7 +41,7 @@ export class TruncatedBuilds {
   async unchecked(views: readonly Derived[]): Promise<Derived[]> {
     const beginning = views.filter((view) => !this.#checked.has(view) && this.#isAtBeginning(view));
     if (beginning.length === 0) return [];
-    const truncated = await this.#truncatedAggregates();
+    const truncated = await truncatedAggregates(this.#scope);
     const isAdmitted = (view: Derived) =>
       !truncated.has(view.aggregateType) || (this.#isJustRestored && !this.#hasEarlierVersion(view));
     const admitted = beginning.filter((view) => this.#recordOf(view) === undefined && isAdmitted(view));
@@ -67,13 +67,6 @@ export class TruncatedBuilds {
     if (isNew) await this.#admit([view]);
     else this.#checked.add(view);
     return undefined;
-  }
-
-  async #truncatedAggregates(): Promise<Set<string>> {
-    const truncated = new Set<string>();
-    for await (const rows of this.#scope.pages(this.#scope.keys.all('cutVersion'), PAGE_ROWS))
-      for (const { key } of rows) truncated.add(parseTruncationVersionKey(key).aggregateType);
-    return truncated;
   }
 
   #isAtBeginning(view: Derived): boolean {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { encodeCheckpoint } from '../../codec/checkpoint.js';
 import { decodeShortCheckpoint } from '../../codec/short-checkpoint.js';
+import { isBehindTruncation, offering, pastTruncations } from '../../codec/truncated-checkpoint.js';
 import { checkEventType } from '../../core/check-names.js';
 import type { StreamRemoval, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { fieldOf, hasFields } from '../../core/display-fields.js';
@@ -167,7 +168,7 @@ function followEvents(environment: HttpEnvironment): Operation {
               engine?.ownership.map ?? new PartitionMap([]),
               engine?.catalog.record?.origins,
             );
-      const checkpoint = start && encodeCheckpoint({ clusterId: start.clusterId, cursors: start.cursors });
+      const checkpoint = start && encodeCheckpoint({ ...start, remaining: undefined });
       // An EventSource reconnects by itself whenever a response ends, so it must not get a new `limit` each time. Other
       // programs reconnect because they want more.
       const isReconnect = Boolean(lastEventId) && call.header('accept') === 'text/event-stream';
@@ -189,13 +190,34 @@ function followEvents(environment: HttpEnvironment): Operation {
           const open = () => calls.subscribe(request, context);
           const steps = paced(control?.admission.watch(open) ?? open(), call.memory, environment.clock);
           const ids = new FeedIds(checkpoint);
-          return messagesOf(steps, ids, { ...parameters, limit });
+          return messagesOf(withOffer(steps, checkpoint, isReconnect), ids, { ...parameters, limit });
         });
       } finally {
         feeds--;
       }
     },
   });
+}
+
+/**
+ * Offers a message id past a truncation, whatever the number of partitions. An `EventSource` cannot read the body of an
+ * error status, so the problem is a message. One that reconnects by itself gets the status if possible, which stops it.
+ */
+async function* withOffer(
+  steps: AsyncIterable<SubscriptionStep>,
+  checkpoint: string | undefined,
+  isReconnect: boolean,
+): AsyncIterable<SubscriptionStep> {
+  try {
+    for await (const step of steps) {
+      checkpoint = step.checkpoint;
+      yield step;
+    }
+  } catch (thrown) {
+    if (!isBehindTruncation(thrown) || checkpoint === undefined) throw thrown;
+    if (!isReconnect) yield { events: [], checkpoint, caughtUp: false };
+    throw offering(thrown, new FeedIds().afterStep(pastTruncations(checkpoint)));
+  }
 }
 
 async function* messagesOf(

@@ -5,6 +5,7 @@ import {
   encodeCheckpoint,
   encodeCursor,
   invalidCheckpoint,
+  OFFER_LENGTH_MAX,
 } from '../../codec/checkpoint.js';
 import {
   indexBaseAfter,
@@ -43,11 +44,6 @@ type Reason = (typeof REASONS)[number];
 /** The most shares that a valid checkpoint can have, since neither its cursors nor the backup's parts overlap. */
 const SHARES_MAX = 2 * LIMITS.partitionCountMax;
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
-/**
- * The longest checkpoint that an error offers. An error has limited room on the wire, and a truncated checkpoint is
- * useless.
- */
-const OFFER_LENGTH_MAX = 1450;
 const QUOTED_OFFER_LENGTH_MAX = 500;
 
 /**

@@ -4,6 +4,7 @@
  * shortly before the end of every partition, and begins again further back until it has enough.
  */
 import { decodeCheckpoint, decodeCursor, encodeCheckpoint, encodeCursor } from '../../codec/checkpoint.js';
+import { isBehindTruncation } from '../../codec/truncated-checkpoint.js';
 import type {
   CallContext,
   RecordedEvent,
@@ -14,7 +15,7 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
+import { ACCEPTS_ALL, type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { OMITTED_MARK } from '../../core/stream/term-marks.js';
 import { callerCancelled } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
@@ -95,7 +96,8 @@ export async function latestEvents(
       isSparse = entryCount === PROBE_ENTRIES && round.seenCount < request.limit;
     }
   } catch (thrown) {
-    if (RingfoldError.from(thrown).code !== 'DEADLINE_EXCEEDED') throw thrown;
+    // A truncation during the search ends it early, as its deadline does.
+    if (RingfoldError.from(thrown).code !== 'DEADLINE_EXCEEDED' && !isBehindTruncation(thrown)) throw thrown;
     found = round!.completedBy(found);
   }
   return { ...found, events: found.events.map(({ event }) => event) };
@@ -130,7 +132,13 @@ class Round {
     for (const [partition, encoded] of ends) {
       const { fromIndex: endIndex, range } = decodeCursor(encoded);
       const fromIndex = Math.max(0, endIndex - Math.ceil(entryCount / ends.size));
-      const cursor: Cursor = { fromIndex, sentEvents: 0, mark: OMITTED_MARK, range };
+      const cursor: Cursor = {
+        fromIndex,
+        sentEvents: 0,
+        acceptedIndex: ACCEPTS_ALL,
+        mark: OMITTED_MARK,
+        range,
+      };
       cursors.set(partition, encodeCursor(cursor));
       this.#endIndexes.set(partition, endIndex);
       if (fromIndex > 0) this.#reachedMs.set(partition, Number.POSITIVE_INFINITY);

@@ -8,7 +8,8 @@
  * three nodes on one machine, it costs about 5 % of the rate; separate machines were not measured.
  */
 import { DATA_CALLS } from '../../api/data-calls.js';
-import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
+import { type Checkpoint, decodeCheckpoint, decodeCursor, OFFER_LENGTH_MAX } from '../../codec/checkpoint.js';
+import { isBehindTruncation, offering, pastTruncations } from '../../codec/truncated-checkpoint.js';
 import type {
   CallContext,
   CustomerStore,
@@ -30,6 +31,7 @@ import { checkDeadline } from './subscription.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';
 import { SubscriptionSources } from './subscription-sources.js';
 import {
+  acceptingTruncations,
   beginningOf,
   type Cursors,
   checkBounds,
@@ -105,6 +107,11 @@ export class RoutedSubscription {
     try {
       await this.begin();
       yield* this.merged(end);
+    } catch (thrown) {
+      if (!isBehindTruncation(thrown)) throw thrown;
+      // Ringfold's clients and the HTTP feed make their own offer, which may be longer.
+      const offer = pastTruncations(this.sources.checkpoint());
+      throw offering(thrown, offer.length <= OFFER_LENGTH_MAX ? offer : undefined);
     } finally {
       this.ending.abort();
       this.sources.close();
@@ -122,7 +129,7 @@ export class RoutedSubscription {
     const { map } = ownership;
     if (map.isEmpty) throw nodeIsJoining();
     const { clusterId } = catalog;
-    const checkpoint =
+    const checkpoint: Checkpoint =
       start.kind === 'checkpoint' ? decodeCheckpoint(start.checkpoint) : { clusterId, cursors: new Map() };
     checkBounds(checkpoint.cursors);
     const isInherited = checkpoint.clusterId !== clusterId;
@@ -156,9 +163,12 @@ export class RoutedSubscription {
     const cursors = new Map(
       wanted.map((number) => [number, divided.get(number) ?? beginningOf(number, map)]),
     );
+    const { acceptsTruncations = false } = checkpoint;
     this.sources.begin(
-      cursors,
-      isInherited || [...begun].some(([number, cursor]) => divided.get(number) !== cursor),
+      acceptsTruncations ? acceptingTruncations(cursors) : cursors,
+      acceptsTruncations ||
+        isInherited ||
+        [...begun].some(([number, cursor]) => divided.get(number) !== cursor),
     );
     goals.then(
       (found) => {

@@ -77,7 +77,7 @@ export class SubscriptionSources {
 
   /**
    * Sets the starting position. A partition is served once its owner's committed index is known.
-   * @param areDivided the subscriber has one cursor for several partitions
+   * @param areDivided the subscriber's checkpoint has other cursors, such as one for several partitions
    */
   begin(cursors: Cursors, areDivided: boolean): void {
     this.areDivided = areDivided;

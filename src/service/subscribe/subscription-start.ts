@@ -2,7 +2,7 @@ import { decodeCheckpoint, decodeCursor, encodeCursor, invalidCheckpoint } from 
 import { RingfoldError } from '../../core/errors.js';
 import { isSameRange, type KeyRange } from '../../core/key-range.js';
 import type { PartitionMap } from '../../core/partition-map.js';
-import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
+import { ACCEPTS_ALL, type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cursor.js';
 import { OMITTED_MARK, type TermMarks } from '../../core/stream/term-marks.js';
 
@@ -52,6 +52,12 @@ export function dividedCursors(cursors: Cursors, map: PartitionMap): Map<number,
         if (!divided.has(part)) divided.set(part, encodeCursor(partOf(cursor, map.ranges[part]!)));
   }
   return divided;
+}
+
+export function acceptingTruncations(cursors: Cursors): Cursors {
+  const accepting = (encoded: Uint8Array) =>
+    encodeCursor({ ...decodeCursor(encoded), acceptedIndex: ACCEPTS_ALL });
+  return new Map([...cursors].map(([number, encoded]) => [number, accepting(encoded)]));
 }
 
 function partOf(cursor: Cursor, range: KeyRange): Cursor {

@@ -1,4 +1,5 @@
 import type { ReadableModel } from '../../client/types.js';
+import { pastTruncations } from '../../codec/truncated-checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { MirrorFile } from './mirror-file.js';
@@ -112,7 +113,9 @@ export class LocalCopy {
     tables: readonly TableName[],
   ): Promise<void> {
     await this.commit(async () => {
-      const updated = await updateTables(this.work, { model, tables, checkpoint: position.checkpoint });
+      // The tables hold only retained events, so those that were truncated since the last update are not missing.
+      const checkpoint = position.checkpoint && pastTruncations(position.checkpoint);
+      const updated = await updateTables(this.work, { model, tables, checkpoint });
       // Check that rights and model are unchanged. The client resumes after a change of rights, so the rows could be a
       // mix of masked and unmasked ones.
       const { client, callOptions } = this.work.source;

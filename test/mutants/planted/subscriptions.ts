@@ -65,8 +65,20 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
     caughtBy: ['told-removals'],
     world: 'subscribersAndRemovals',
   },
+  {
+    name: 'a scan passes truncated events in silence',
+    patches: [
+      insertAfter(
+        'src/partition/feed/feed.ts',
+        '#checkGap(key: StreamKeyParts, row: Row, streamStart: number): void {',
+        'return;',
+      ),
+    ],
+    caughtBy: ['subscriptions'],
+    world: 'subscribersAndCuts',
+  },
 ];
 
 function feedsBeginOffBy(offset: number): Patch {
-  return insertAfter('src/partition/feed/feed.ts', 'encodeCursor: EncodeCursor) {', shiftCursor(offset));
+  return insertAfter('src/partition/feed/feed.ts', 'gaps?: TruncationGaps) {', shiftCursor(offset));
 }

@@ -8,7 +8,8 @@ type MayBeGone = (key: string, seenAt: number) => boolean;
 /**
  * A subscriber that began before all others was told of every event of every stream, of each once, in the order of
  * revisions, however often its subscription was broken off and taken up again. What is removed in the end it need not
- * have been told of, if it may have been gone when the subscriber was told of what comes after it.
+ * have been told of, if it may have been gone when the subscriber was told of what comes after it. It misses
+ * truncated events only at the beginning of a stream, or after its subscription has failed for them.
  */
 export function checkSubscription(
   told: readonly ToldEvent[],
@@ -16,12 +17,13 @@ export function checkSubscription(
   mayBeGone: MayBeGone = () => false,
 ): void {
   const next = new Map<string, number>();
-  for (const { key, revision, appendId, toldAt = Number.POSITIVE_INFINITY } of told) {
+  for (const { key, revision, appendId, mayFollowTruncation, toldAt = Number.POSITIVE_INFINITY } of told) {
     const stream = final.get(key) ?? [];
     const expected = next.get(key) ?? 0;
     if (revision < expected) violated(`${key}/${revision} was told again`);
     const missing = firstMissing(stream, expected, revision, mayBeGone(key, toldAt));
-    if (missing < revision) violated(`${key}/${revision} was told before ${key}/${missing}`);
+    if (missing < revision && !mayFollowTruncation)
+      violated(`${key}/${revision} was told before ${key}/${missing}`);
     const there = stream[revision];
     if (there !== appendId && there !== REMOVED) {
       violated(`${appendId} was told as ${key}/${revision}, where there is ${there ?? 'nothing'} in the end`);

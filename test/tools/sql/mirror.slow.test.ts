@@ -153,6 +153,20 @@ it('loses the bytes of removed, redacted and truncated events, also behind a sym
   expect(await readdir(directory)).toEqual(['shop.duckdb']);
 });
 
+it('goes on past events that were truncated before it got them, without a new load', async () => {
+  const { client, rows } = await startSqlNode({ aggregates: [meter({ retain: { maxCount: 2 } })] });
+  const { file, mirror } = await newMirror();
+  const revisions = 'select revision::INTEGER from events order by 1';
+  expect(await rows(revisions, ...mirror)).toEqual([]);
+  const { ino } = await stat(file);
+  await read(client, ...Array(16).fill('missed'));
+  await read(client, 'kept', 'kept');
+  await waitUntil(async () => (await collect(client.read('ana', { aggregate: 'meter' }))).length === 2);
+  expect(await rows(revisions, ...mirror)).toEqual([[16], [17]]);
+  // A new load would rewrite the file.
+  expect(await stat(file)).toMatchObject({ ino });
+});
+
 it('loses an order that retention drops by age, although its customer has no new event', async () => {
   const customer = defineAggregate({
     type: 'customer',

@@ -452,12 +452,19 @@ class Client:
             as_stored=as_stored,
         )
         was_caught_up = False
-        async with aclosing(self._calls.stream("Subscribe", request, None, timeout, math.inf)) as responses:
-            async for response in responses:
-                step = pb.SubscribeResponse.FromString(response)
-                request.checkpoint = step.checkpoint
-                yield results.batch(step, step.caught_up and not was_caught_up)
-                was_caught_up |= step.caught_up
+        stream = self._calls.stream("Subscribe", request, None, timeout, math.inf)
+        try:
+            async with aclosing(stream) as responses:
+                async for response in responses:
+                    step = pb.SubscribeResponse.FromString(response)
+                    request.checkpoint = step.checkpoint
+                    yield results.batch(step, step.caught_up and not was_caught_up)
+                    was_caught_up |= step.caught_up
+        except RingfoldError as error:
+            # A node cannot offer a long checkpoint, because an error has limited room.
+            if error.details.get("reason") == "truncated" and request.checkpoint:
+                error.details.setdefault("checkpoint", requests.past_truncations(request.checkpoint))
+            raise
         raise RingfoldError("UNAVAILABLE", "the subscription was ended; resume it", retryable=True)
 
     async def explain(

@@ -1,10 +1,12 @@
 """Arguments as messages. Nodes check the contents; this refuses what would change its meaning on the way."""
 
 import json
+from base64 import urlsafe_b64decode, urlsafe_b64encode
 from collections.abc import Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime, time, timedelta
 from uuid import UUID
+from zlib import crc32
 
 from . import _messages as pb
 from ._errors import RingfoldError, invalid
@@ -170,3 +172,10 @@ def json_bytes(value: object, what: str, code: str = "INVALID_ARGUMENT") -> byte
         return _JSON.encode(value).encode()
     except (TypeError, ValueError, RecursionError) as error:
         raise RingfoldError(code, f"{what} is not JSON: {error}") from None
+
+
+def past_truncations(checkpoint: str) -> str:
+    """Sets `accepts_truncations` in a checkpoint, which is a protobuf message and its CRC-32, in base64url."""
+    message = urlsafe_b64decode(checkpoint + "==")[:-4] + b"\x28\x01"
+    checksum = crc32(message, crc32(b"ringfold checkpoint"))
+    return urlsafe_b64encode(message + checksum.to_bytes(4, "little")).decode().rstrip("=")
