@@ -86,7 +86,7 @@ interface ConsumerProps {
 }
 
 function ConsumerCard({ consumer, forwarder, onDone }: ConsumerProps) {
-  const { name, failedEvents, waitingCount, parkedCount } = consumer;
+  const { name, failedEvents, waitingCount, parkedCount, unserved } = consumer;
   const failedCount = waitingCount + parkedCount;
   return (
     <Card
@@ -109,6 +109,12 @@ function ConsumerCard({ consumer, forwarder, onDone }: ConsumerProps) {
           Parked: numberText(parkedCount),
         }}
       />
+      {unserved && (
+        <p class="failed">
+          No process asks for {unserved.join(', ')}, so these wait and hold up later events. Start that
+          process again, or run <code>ringfold consumers narrow {name}</code> to skip them.
+        </p>
+      )}
       {failedEvents.map((event) => (
         <div
           class="failed spread"

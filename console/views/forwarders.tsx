@@ -131,8 +131,9 @@ function conditionOf({
   parkedCount,
   processes,
   appendsBehind,
+  unserved,
 }: Consumer): [tone: string, text: string] {
-  if (waitingCount > 0) return ['problem', 'Blocked'];
+  if (waitingCount > 0 || unserved) return ['problem', 'Blocked'];
   if (processes === 0) return ['warning', 'Not running'];
   if (parkedCount > 0) return ['warning', 'Has parked events'];
   return ['good', appendsBehind > 0 ? 'Working' : 'Up to date'];

@@ -22,6 +22,7 @@ const WRITERS = new Set([
   'segments delete',
   'consumers retry',
   'consumers skip',
+  'consumers narrow',
   'consumers forget',
   'remove',
   'redact',

@@ -15,7 +15,7 @@ export interface ConsumeOptions {
   /**
    * Default: all. A type that none of the aggregates has is refused. A type that is added to an existing consumer
    * counts from the start of the first new process or the stop of the last old one, whichever is earlier. Older events
-   * that the position has not passed yet may arrive too.
+   * that the position has not passed yet may arrive too. The events of a dropped type wait until `consumers.narrow`.
    */
   eventTypes?: readonly string[] | undefined;
   /** False skips imported events. Default true. */
@@ -188,7 +188,7 @@ export interface Consumer {
  * Lets operators inspect and change the consumers of the whole cluster.
  *
  * `list`, `retry` and `skip` miss the events of a partition that has no leader. `retry` and `skip` wait for a leader
- * only if they would otherwise find no such consumer or no failed event. `inventory` and `forget` always wait.
+ * only if they would otherwise find no such consumer or no failed event. The other calls always wait.
  */
 export interface Consumers {
   list(options?: CallOptions): Promise<ConsumerStatus[]>;
@@ -196,6 +196,8 @@ export interface Consumers {
   retry(name: string, options?: ChangeConsumerOptions): Promise<number>;
   /** Skips waiting and parked events. Resolves with their number. */
   skip(name: string, options?: ChangeConsumerOptions): Promise<number>;
+  /** Makes the consumer skip the events that no running process asks for. Start all processes that are to stay first. */
+  narrow(name: string, options?: CallOptions): Promise<void>;
   /** Counts what `forget` would drop. Resolves with undefined if there is no such consumer. */
   inventory(name: string, options?: CallOptions): Promise<ConsumerInventory | undefined>;
   /** Deletes an unused consumer and all its data. A later consumer of the same name starts afresh. */
@@ -228,6 +230,8 @@ export interface ConsumerStatus {
   behindMs: number;
   waiting: number;
   parked: number;
+  /** Describes the events that wait because only a stopped process has asked for them. Absent while no process runs. */
+  unserved?: readonly string[];
   /** The first 100 waiting or parked events. */
   events: readonly TroubledEvent[];
 }

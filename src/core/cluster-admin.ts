@@ -236,6 +236,8 @@ export interface ConsumerProgress {
   readonly parkedCount: number;
   /** The options of `ringfold forward` for lack of which an event waits, as they are typed. */
   readonly neededOptions?: string;
+  /** As in `ConsumerView`. */
+  readonly unserved?: readonly string[];
 }
 
 /** A consumer or view that retention waits for, in the partitions that the node leads. */

@@ -8,6 +8,15 @@ export interface ConsumerFilter {
   readonly skipsImported?: boolean;
 }
 
+/** All that a consumer's processes have asked for. Its own fields are the union, which may accept more. */
+export interface ClaimedFilter extends ConsumerFilter {
+  /** The different filters of the processes. Absent if there is only one. */
+  readonly claims?: readonly ConsumerFilter[];
+}
+
+/** Different filters that a consumer remembers. Past this limit, the oldest are joined, so more events may wait. */
+const CLAIMS_MAX = 16;
+
 /** The properties of an event that a filter looks at. */
 export interface FilteredEvent {
   readonly aggregateType: string;
@@ -47,4 +56,42 @@ export function areAlike(one: ConsumerFilter, other: ConsumerFilter): boolean {
 export function filterText({ aggregateTypes, eventTypes, skipsImported }: ConsumerFilter): string {
   const events = eventTypes.length === 0 ? 'all events' : `the events ${eventTypes.toSorted().join(', ')}`;
   return `${events} of ${aggregateTypes.toSorted().join(', ')}${skipsImported ? ' (unless imported)' : ''}`;
+}
+
+export function claimsOf(filter: ClaimedFilter): readonly ConsumerFilter[] {
+  return filter.claims ?? [filter];
+}
+
+/** Like `joinFilters`, but it also keeps each filter that no other one covers. */
+export function joinClaims(filters: readonly ClaimedFilter[]): ClaimedFilter {
+  let claims: ConsumerFilter[] = [];
+  for (const claim of filters.flatMap(claimsOf)) {
+    if (claims.some((known) => covers(known, claim))) continue;
+    claims = [...claims.filter((known) => !covers(claim, known)), joinFilters([claim])];
+    if (claims.length > CLAIMS_MAX) claims.unshift(joinFilters(claims.splice(0, 2)));
+  }
+  return { ...joinFilters(claims), ...(claims.length > 1 && { claims }) };
+}
+
+export function haveSameClaims(one: ClaimedFilter, other: ClaimedFilter): boolean {
+  const textOf = (filter: ClaimedFilter) => claimsOf(filter).map(filterText).sort().join('\n');
+  return one === other || textOf(one) === textOf(other);
+}
+
+/** Describes the events that the consumer has claimed, and that none of the running filters accepts. */
+export function unservedEvents(filter: ClaimedFilter, running: readonly ConsumerFilter[]): string[] {
+  const texts = new Set<string>();
+  for (const { aggregateTypes, eventTypes, skipsImported } of claimsOf(filter))
+    for (const aggregateType of aggregateTypes) {
+      const readers = running.filter((one) => one.aggregateTypes.includes(aggregateType));
+      // No event has the empty type, so only a filter for all types accepts it.
+      for (const type of eventTypes.length > 0 ? eventTypes : ['']) {
+        const isServed = (isImported: boolean) =>
+          readers.some((one) => accepts(one, { aggregateType, type, isImported }));
+        const events = `${type && `${type} `}events of ${aggregateType}`;
+        if (!isServed(false)) texts.add(type === '' && readers.length > 0 ? `other ${events}` : events);
+        else if (!skipsImported && !isServed(true)) texts.add(`imported ${events}`);
+      }
+    }
+  return [...texts];
 }

@@ -179,6 +179,8 @@ export interface ConsumerView extends ConsumerSettings {
   readonly waitingCount: number;
   readonly parkedCount: number;
   readonly events: readonly TroubledEvent[];
+  /** Describes the events that wait because only a stopped process has asked for them. Absent while no process runs. */
+  readonly unserved?: readonly string[];
   /** What the consumer keeps. Absent without `withInventory`. */
   readonly inventory?: ConsumerInventory;
 }
@@ -201,7 +203,7 @@ export interface ChangeConsumerRequest {
   /** Undefined: all nodes. */
   readonly nodeId?: string;
   readonly consumer: string;
-  readonly action: 'retry' | 'skip' | 'forget';
+  readonly action: 'retry' | 'skip' | 'forget' | 'narrow';
   /** Undefined means all customers with failed events. */
   readonly customerId?: string;
 }

@@ -307,7 +307,6 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     const clashes = new ClashCount({ indexes: parts.model.indexes, ownership, queries, clock });
     this.consumers = new Consumers({
       engine,
-      logger,
       partitions: local,
       store: { write: (request, context) => this.store.write(request, context) },
       reasons: new RuleReasons({

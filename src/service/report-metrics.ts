@@ -133,7 +133,7 @@ function reportConsumers(report: Report, consumers: readonly ConsumerProgress[])
 }
 
 function reportConsumer(report: Report, consumer: string, parts: readonly ConsumerProgress[]): void {
-  const sum = (count: Exclude<keyof ConsumerProgress, 'name' | 'neededOptions'>) =>
+  const sum = (count: Exclude<keyof ConsumerProgress, 'name' | 'neededOptions' | 'unserved'>) =>
     parts.reduce((total, part) => total + part[count], 0);
   const lagMs = parts.reduce((longest, { behindMs }) => Math.max(longest, behindMs), 0);
   report(NODE_METRICS.consumerProcesses, sum('processes'), { consumer });

@@ -63,3 +63,11 @@ it('names a running consumer or a view only if its hold lasts', async () => {
     ),
   ]);
 });
+
+it('says which events have no process, and how to skip them', async () => {
+  const mail = (...unserved: string[]) => ({ consumers: [{ ...consumer('mail', 7000, 1), unserved }] });
+  expect(await warningsOf(mail('tagged events of customer'), mail('events of cart'))).toEqual([
+    'consumer_blocked: the consumer mail has no process for tagged events of customer, events of cart, so these wait ' +
+      'and hold up later events. Start that process again, or run `ringfold consumers narrow mail` to skip them',
+  ]);
+});

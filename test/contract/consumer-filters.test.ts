@@ -3,8 +3,9 @@ import type { TakeRequest } from '../../src/core/consumers.js';
 import { activity, createModel, customer } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
-import { RecordingLogger } from '../support/recording-logger.js';
+import { anyCall } from '../support/open-node.js';
 import { anEvent } from '../support/store-requests.js';
+import { patiently } from '../support/wait-until.js';
 import { openConsumedNode } from './engine.js';
 
 const MODEL = createModel([customer, activity]);
@@ -32,12 +33,17 @@ async function replace(mail: ConsumedNode, process: Partial<TakeRequest>): Promi
   mail.request = process;
 }
 
-/** The processes keep calling, without room for a delivery, until the filter follows them alone. */
-async function settle(mail: ConsumedNode, processes = [mail.request]): Promise<void> {
+/** The processes keep calling for eight seconds, without room for a delivery. */
+async function idle(mail: ConsumedNode, processes = [mail.request]): Promise<void> {
   for (let step = 0; step < 4; step++) {
     for (const process of processes) await mail.ask({ ...process, capacity: 0 });
     mail.jump(2000);
   }
+}
+
+async function narrow(mail: ConsumedNode): Promise<void> {
+  await mail.ask({ capacity: 0 });
+  await patiently(() => mail.change('narrow'));
 }
 
 describe('a filter that gains a type', () => {
@@ -106,7 +112,7 @@ describe('processes with different filters', () => {
     await mail.append('ana');
     const underWay = await mail.take(1);
     await mail.ask(TAGS);
-    await settle(mail, [ORDERS, TAGS]);
+    await idle(mail, [ORDERS, TAGS]);
     await mail.append('ana', TAGGED);
     await mail.append('ana');
     expect(await mail.finish(underWay, KEEP)).toBeUndefined();
@@ -140,7 +146,7 @@ describe('a filter that loses', () => {
     await replace(mail, ORDERS);
     await mail.append('bob', TAGGED);
     await mail.append('bob');
-    await settle(mail);
+    await narrow(mail);
     mail.wallAheadMs = 2 * HOUR_MS;
     const taken = await mail.take(2);
     expect(taken.map(nameOf).sort()).toEqual(['ana 2', 'bob 1']);
@@ -165,7 +171,7 @@ describe('a filter that loses', () => {
     const mail = await runBy(ORDERS);
     await mail.handle('ana', KEEP);
     await replace(mail, processOf('visits', { aggregateTypes: ['activity'] }));
-    await settle(mail);
+    await narrow(mail);
     await mail.append('ana');
     await mail.append('bob', VISIT);
     const visit = await mail.take(1);
@@ -189,16 +195,60 @@ describe('imported events', () => {
   });
 });
 
-it('logs once that a stopped process leaves events unhandled, and not that a wider one replaces it', async () => {
-  const logger = new RecordingLogger();
-  const mail = await openConsumedNode({ model: MODEL, logger });
-  const warnings = () => logger.lines.filter((line) => line.includes('skips events'));
-  mail.request = ORDERS;
-  await settle(mail);
-  await replace(mail, BOTH);
-  await settle(mail);
-  expect(warnings()).toEqual([]);
-  await replace(mail, TAGS);
-  await settle(mail);
-  expect(warnings()).toHaveLength(1);
+describe('the events of a process that has stopped', () => {
+  /** Two programs have run, and only the one for orders is left. */
+  async function withoutTags(): Promise<ConsumedNode> {
+    const mail = await runBy(ORDERS);
+    await mail.ask(TAGS);
+    await mail.handle('ana', KEEP);
+    await mail.ask({ ...TAGS, isLeaving: true });
+    return mail;
+  }
+
+  it('wait for it, also on a new leader, while other customers go on', async () => {
+    const mail = await withoutTags();
+    await mail.append('bob', TAGGED);
+    await idle(mail);
+    await mail.restart({ model: MODEL });
+    await idle(mail);
+    await mail.append('bob');
+    await mail.append('cem');
+    expect((await mail.take(1)).map(nameOf)).toEqual(['cem 0']);
+    expect(await mail.view()).toMatchObject({ unserved: ['tagged events of customer'] });
+    mail.request = TAGS;
+    expect((await mail.take(1)).map(nameOf)).toEqual(['bob 0']);
+    expect(await mail.view()).not.toHaveProperty('unserved');
+  });
+
+  it('are skipped after `narrow`, also on a new leader', async () => {
+    const mail = await withoutTags();
+    await narrow(mail);
+    await mail.restart({ model: MODEL });
+    await mail.append('bob', TAGGED);
+    await mail.append('bob');
+    expect((await mail.take(1)).map(nameOf)).toEqual(['bob 1']);
+    expect(await mail.view()).not.toHaveProperty('unserved');
+  });
+
+  it('cannot be narrowed away while no process runs', async () => {
+    const mail = await withoutTags();
+    await mail.ask({ isLeaving: true });
+    const change = mail.consumers.changeConsumer({ consumer: MAIL.name, action: 'narrow' }, anyCall);
+    await expect(change).rejects.toThrow('has no running process');
+  });
+
+  it('do not include a mix of two filters that no process has asked for', async () => {
+    const all = processOf('all', {});
+    const mail = await runBy(
+      processOf('views', { aggregateTypes: ['activity'], eventTypes: ['page-viewed'] }),
+    );
+    await mail.ask(all);
+    await mail.append('ana', VISIT);
+    await mail.finish(await mail.take(1), KEEP);
+    await mail.restart({ model: MODEL });
+    await mail.append('bob', { aggregateType: 'activity', events: [anEvent('clicked', {})] });
+    await mail.append('bob', VISIT);
+    expect((await mail.take(1)).map(nameOf)).toEqual(['bob 1']);
+    expect(await mail.view()).toMatchObject({ unserved: ['events of customer'] });
+  });
 });

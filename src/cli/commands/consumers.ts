@@ -7,6 +7,7 @@ import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
+import { unservedText } from '../status/consumer-findings.js';
 
 interface EventsOptions {
   customer?: string;
@@ -35,6 +36,13 @@ export function addConsumersCommand(program: Command, parts: ProgramParts): void
       consumers.skip(name, { ...session.callOptions, customerId: customer }),
     ),
   );
+
+  const narrow = list
+    .command('narrow')
+    .description('Skip the events that no running process asks for.')
+    .argument('<consumer>', "the consumer's name")
+    .addHelpText('after', NARROW_EXAMPLES);
+  setAction<object, [string]>(narrow, parts, (session, _, name) => narrowConsumer(session, name));
 
   const forget = list
     .command('forget')
@@ -77,6 +85,14 @@ Examples:
 The consumer continues with the customer's next event.
 Exit code 3: there is no such event.`;
 
+const NARROW_EXAMPLES = `
+Examples:
+  $ ringfold consumers narrow mail
+
+Run it after a deployment that drops event types or aggregates, when the old
+processes have stopped and all others run. Until then, those events wait.
+Exit code 3: the running processes ask for all of the consumer's events.`;
+
 const FORGET_EXAMPLES = `
 Examples:
   $ ringfold consumers forget mail
@@ -84,6 +100,19 @@ Examples:
 
 If a consumer has states, timers or unhandled events, the command needs --yes.
 To change which events it gets, keep it and start it with the new filter.`;
+
+async function narrowConsumer(session: Session, name: string): Promise<ExitCode> {
+  const { callOptions, settings, out, notes } = session;
+  const skipped = await session.withClient(async ({ consumers }) => {
+    const before = (await consumers.list(callOptions)).find((one) => one.name === name);
+    await consumers.narrow(name, callOptions);
+    return before?.unserved ?? [];
+  });
+  if (settings.json) await out.line(JSON.stringify({ skipped }));
+  else if (skipped.length > 0) await notes.prose(`the consumer '${name}' now skips ${skipped.join(', ')}`);
+  else await notes.prose(`the processes of '${name}' ask for all its events. Does an old one still run?`);
+  return skipped.length === 0 ? EXIT.notFound : EXIT.ok;
+}
 
 async function forgetConsumers(
   session: Session,
@@ -136,6 +165,8 @@ async function listConsumers(session: Session): Promise<ExitCode> {
     await session.out.line(renderTable(COLUMNS, consumers.map(cellsOf), session));
     const failed = consumers.flatMap(failedCells);
     if (failed.length > 0) await session.out.line(`\n${renderTable(FAILED_COLUMNS, failed, session)}`);
+    for (const { name, unserved } of consumers)
+      if (unserved !== undefined) await session.notes.prose(unservedText(name, unserved));
   } else await session.notes.prose('there are no consumers');
   return consumers.length === 0 ? EXIT.notFound : EXIT.ok;
 }

@@ -9,7 +9,7 @@ import type { Finding } from './finding.js';
 const LAGGING_MS = 60_000;
 /** A shorter hold on retention is normal, because positions are saved at intervals. */
 const HELD_MS_MAX = 65_000;
-/** Consumers that one warning names. It counts the others. */
+/** Consumers or event types that one warning names. It counts the others. */
 const NAMED_MAX = 5;
 
 /**
@@ -41,11 +41,12 @@ function merged(parts: readonly ConsumerProgress[]): ConsumerProgress {
     waitingCount: one.waitingCount + other.waitingCount,
     parkedCount: one.parkedCount + other.parkedCount,
     neededOptions: one.neededOptions ?? other.neededOptions,
+    unserved: [...new Set([one.unserved ?? [], other.unserved ?? []].flat())],
   }));
 }
 
 function findingsOfConsumer(consumer: ConsumerProgress): Finding[] {
-  const { name, processes, behindMs, waitingCount, parkedCount, neededOptions } = consumer;
+  const { name, processes, behindMs, waitingCount, parkedCount, neededOptions, unserved = [] } = consumer;
   const findings: Finding[] = [];
   if (waitingCount > 0) {
     const remedy =
@@ -55,7 +56,10 @@ function findingsOfConsumer(consumer: ConsumerProgress): Finding[] {
     const message = `the consumer ${name} is blocked by ${counted(waitingCount, 'failed event')}. ${remedy}`;
     findings.push({ severity: 'problem', kind: 'consumer_blocked', message });
   }
-  if (processes > 0 && behindMs >= LAGGING_MS) {
+  if (unserved.length > 0) {
+    const severity = behindMs >= LAGGING_MS ? 'problem' : 'warning';
+    findings.push({ severity, kind: 'consumer_blocked', message: unservedText(name, unserved) });
+  } else if (processes > 0 && behindMs >= LAGGING_MS) {
     const message = `the consumer ${name} is ${ageText(behindMs)} behind. Start more processes, or raise their concurrency`;
     findings.push({ severity: 'warning', kind: 'consumer_lagging', message });
   }
@@ -64,6 +68,13 @@ function findingsOfConsumer(consumer: ConsumerProgress): Finding[] {
     findings.push({ severity: 'warning', kind: 'consumer_parked', message });
   }
   return findings;
+}
+
+export function unservedText(name: string, unserved: readonly string[]): string {
+  return (
+    `the consumer ${name} has no process for ${namesText(unserved)}, so these wait and hold up later events. ` +
+    `Start that process again, or run \`ringfold consumers narrow ${name}\` to skip them`
+  );
 }
 
 function idleFindings(idle: readonly ConsumerProgress[]): Finding[] {

@@ -40,6 +40,7 @@ export class ConsumerControl implements Consumers {
         behindMs: view.behindMs,
         waiting: view.waitingCount,
         parked: view.parkedCount,
+        ...(view.unserved && { unserved: view.unserved }),
         events: view.events.map(({ aggregateType, revision, timer, retryAtMs, ...event }) =>
           answer({
             ...event,
@@ -70,6 +71,10 @@ export class ConsumerControl implements Consumers {
     return view && answer({ isBehind: view.behindMs > 0, kept: view.inventory! });
   }
 
+  async narrow(name: string, options: CallOptions = {}): Promise<void> {
+    await this.change(name, 'narrow', options);
+  }
+
   async forget(name: string, options: CallOptions = {}): Promise<void> {
     await this.change(name, 'forget', options);
   }
@@ -84,7 +89,7 @@ export class ConsumerControl implements Consumers {
       action,
       customerId: options.customerId === undefined ? undefined : checkedId(options.customerId),
     });
-    const known = action === 'forget' ? CALL_OPTIONS : CHANGE_OPTIONS;
+    const known = action === 'retry' || action === 'skip' ? CHANGE_OPTIONS : CALL_OPTIONS;
     return await this.#call(CUSTOMER_STORE_SERVICE.changeConsumer, options, request, { known });
   }
 }

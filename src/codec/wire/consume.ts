@@ -256,16 +256,17 @@ export const listConsumersCodec = callCodec<ListConsumersRequest, readonly Consu
   onlyField(
     'consumers',
     plain(v1.ListConsumersResponse, {
-      consumers: each(plain(v1.ConsumerView, { skipsImported: ABSENT_IF_EMPTY })),
+      consumers: each(plain(v1.ConsumerView, { skipsImported: ABSENT_IF_EMPTY, unserved: ABSENT_IF_EMPTY })),
     }),
   ),
 );
 
 const { Action } = ringfold.v1.ChangeConsumerRequest;
-const ACTIONS = requestEnumCoding('the action must be to retry, to skip or to forget', {
+const ACTIONS = requestEnumCoding('the action must be to retry, to skip, to forget or to narrow', {
   retry: Action.ACTION_RETRY,
   skip: Action.ACTION_SKIP,
   forget: Action.ACTION_FORGET,
+  narrow: Action.ACTION_NARROW,
 });
 
 export const changeConsumerCodec = callCodec<ChangeConsumerRequest, number>(

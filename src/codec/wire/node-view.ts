@@ -19,7 +19,9 @@ const REPLICA = plain(v1.ReplicaStatus, { role: roles, isBeingRestored: (isSet) 
 
 const DERIVED = plain(v1.DerivedStatus, { kind: viewKindOf });
 
-const CONSUMERS = each(plain(v1.ConsumerProgress, { neededOptions: ABSENT_IF_EMPTY }));
+const CONSUMERS = each(
+  plain(v1.ConsumerProgress, { neededOptions: ABSENT_IF_EMPTY, unserved: ABSENT_IF_EMPTY }),
+);
 
 export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: boolean }, NodeView>(
   DESCRIBE_NODE_REQUEST,

@@ -1,6 +1,6 @@
 /** Decides what a restore makes of the views and consumers that the parts of a backup list. */
 import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
-import { joinFilters } from '../../core/consumer-filter.js';
+import { joinClaims } from '../../core/consumer-filter.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { definedFingerprint, isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';
@@ -191,7 +191,7 @@ export class CheckpointsPlan {
       return [];
     });
     const beganAtIndex = beganNow ? Number(hasPastAhead) : undefined;
-    const fingerprint = fingerprintOf(joinFilters(settings), { recordedFromMs, beganAtIndex });
+    const fingerprint = fingerprintOf(joinClaims(settings), { recordedFromMs, beganAtIndex });
     const common = { isByCustomer: true, fingerprint, cursor: cursorOf(inherited, range), hasRows: true };
     return [...new Set(known.map(({ aggregateType }) => aggregateType))].map((aggregateType) => ({
       id: checkpointIdOf(name, aggregateType),

@@ -1,4 +1,4 @@
-import type { ConsumerFilter } from '../../core/consumer-filter.js';
+import type { ClaimedFilter, ConsumerFilter } from '../../core/consumer-filter.js';
 import type { ConsumerSettings } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { checkEventsKnown } from '../../core/model/event-type-selection.js';
@@ -37,15 +37,16 @@ export interface Beginning {
   readonly beganAtIndex?: number;
 }
 
-/** The consumer's settings, as its checkpoints store them. */
+/** The consumer's settings, as its checkpoints store them. A node of level 12 ignores `claims`. */
 export function fingerprintOf(
-  { aggregateTypes, eventTypes, skipsImported }: ConsumerFilter,
+  { aggregateTypes, eventTypes, skipsImported, claims }: ClaimedFilter,
   { recordedFromMs, beganAtIndex }: Beginning,
 ): string {
   return JSON.stringify({
     aggregates: aggregateTypes,
     eventTypes,
     skipsImported,
+    claims,
     recordedFromMs,
     beganAtIndex,
   });
@@ -53,14 +54,14 @@ export function fingerprintOf(
 
 export function settingsOf({
   fingerprint,
-}: Pick<CheckpointRecord, 'fingerprint'>): ConsumerFilter & Beginning {
+}: Pick<CheckpointRecord, 'fingerprint'>): ClaimedFilter & Beginning {
   const { aggregates: aggregateTypes, ...others } = JSON.parse(fingerprint);
   return { aggregateTypes, ...others };
 }
 
 /** Consumers that the partition knows. */
-export function consumersOf({ keepers }: Checkpoints): ConsumerSettings[] {
-  const all = new Map<string, ConsumerSettings>();
+export function consumersOf({ keepers }: Checkpoints): (ConsumerSettings & ClaimedFilter)[] {
+  const all = new Map<string, ConsumerSettings & ClaimedFilter>();
   for (const record of keepers) {
     const name = consumerOf(record);
     if (name === undefined || all.has(name)) continue;

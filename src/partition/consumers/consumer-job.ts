@@ -1,5 +1,4 @@
-import { joinFilters } from '../../core/consumer-filter.js';
-import type { ConsumerSettings } from '../../core/consumers.js';
+import { type ClaimedFilter, joinClaims } from '../../core/consumer-filter.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Job } from '../jobs.js';
 import type { PartitionScope } from '../partition-scope.js';
@@ -37,7 +36,7 @@ export class ConsumerJob implements Job {
     const recorded = consumersOf(scope.checkpoints()).find(({ name }) => name === consumer.name);
     try {
       const context = { ...partition, scope, consumer, pacer: new Pacer(scope) };
-      this.latest = new ConsumerRun(context, this.settings(recorded));
+      this.latest = new ConsumerRun(context, this.#firstFilter(recorded));
       this.#running.add(consumer);
       await this.latest.run();
     } catch (thrown) {
@@ -55,14 +54,13 @@ export class ConsumerJob implements Job {
   }
 
   /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT */
-  private settings(recorded: ConsumerSettings | undefined): ConsumerSettings {
+  #firstFilter(recorded: ClaimedFilter | undefined): ClaimedFilter {
     const { model } = this.partition.environment;
-    const { name, demand } = this.consumer;
-    const settings = demand.filters.length > 0 ? { name, ...joinFilters(demand.filters) } : recorded;
-    if (settings === undefined)
-      throw new RingfoldError('UNAVAILABLE', 'it has no process, and has not begun');
-    if (recorded === undefined) checkFilter(model, settings);
-    else for (const aggregateType of settings.aggregateTypes) model.aggregate(aggregateType);
-    return settings;
+    const { filters } = this.consumer.demand;
+    const asked = filters.length > 0 ? joinClaims(filters) : recorded;
+    if (asked === undefined) throw new RingfoldError('UNAVAILABLE', 'it has no process, and has not begun');
+    if (recorded === undefined) checkFilter(model, asked);
+    else for (const aggregateType of asked.aggregateTypes) model.aggregate(aggregateType);
+    return recorded ?? asked;
   }
 }

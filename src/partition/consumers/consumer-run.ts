@@ -12,8 +12,8 @@
  *   that event on its behalf. Its pending writes go on.
  */
 
-import { areAlike, type ConsumerFilter } from '../../core/consumer-filter.js';
-import type { ConsumerSettings, DeliveryDone, DeliveryFailed } from '../../core/consumers.js';
+import { type ClaimedFilter, haveSameClaims } from '../../core/consumer-filter.js';
+import type { DeliveryDone, DeliveryFailed } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
@@ -73,12 +73,12 @@ export class ConsumerRun {
   /** The index before the entry that has ended the watch, until the reader has skipped to it. */
   #watchedIndex: number | undefined;
 
-  /** @param settings their filter is saved only if the consumer is new to the partition */
-  constructor(context: ConsumerContext, settings: ConsumerSettings) {
+  /** @param filter is saved only if the consumer is new to the partition */
+  constructor(context: ConsumerContext, filter: ClaimedFilter) {
     const { scope, pacer } = context;
     this.context = context;
     this.window = new DeliveryWindow(BEGINNING, context.environment.readAhead);
-    this.saved = new SavedPosition(context, settings);
+    this.saved = new SavedPosition(context, filter);
     this.streams = new StreamStateRows(scope, this.saved);
     this.progress = new ProgressTracker(scope, this.streams, pacer);
     this.failures = new FailedEvents(scope, this.progress);
@@ -120,7 +120,7 @@ export class ConsumerRun {
     return this.context.pacer.isEnded;
   }
 
-  get filter(): ConsumerFilter {
+  get filter(): ClaimedFilter {
     return (this.reader ?? this.saved).filter;
   }
 
@@ -154,6 +154,13 @@ export class ConsumerRun {
     this.unreadSinceMs = undefined;
     dispatcher!.reconsider();
     pacer.wake();
+  }
+
+  /** Gives up the events that no running process asks for. Call it once the run has resumed, and while a process runs. */
+  async narrow(): Promise<void> {
+    this.reader!.narrow();
+    this.dispatcher!.reconsider();
+    await this.saved.requestSave();
   }
 
   /** As `Dispatcher.next`. A failed read ends this run, not the process that asks. */
@@ -194,7 +201,11 @@ export class ConsumerRun {
     dispatcher.addDue();
     this.position = this.window.position(reader.cursor);
     this.progress.forgetPassed(this.position);
-    if (streams.hasChanges || saved.dueInMs(this.position) <= 0 || !areAlike(reader.filter, saved.filter)) {
+    if (
+      streams.hasChanges ||
+      saved.dueInMs(this.position) <= 0 ||
+      !haveSameClaims(reader.filter, saved.filter)
+    ) {
       const { totals, derivedAtIndex } = streams.take(ENTRY_BYTES_MAX);
       await saved.save(this.position, reader.filter, totals, derivedAtIndex);
       if (scope.remote !== undefined) await streams.held.followRecords();

@@ -1,21 +1,23 @@
 import {
   accepts,
   areAlike,
-  type ConsumerFilter,
+  type ClaimedFilter,
+  claimsOf,
   covers,
   type FilteredEvent,
+  joinClaims,
 } from '../../core/consumer-filter.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { newestShape } from '../../core/model/upcast.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { CursorFeed } from '../feed/cursor-feed.js';
 import type { ConsumerContext } from './consumer-context.js';
-import { type Demand, filterFor, isDemanded, NO_DEMAND } from './process-filters.js';
+import { type Demand, NO_DEMAND } from './process-filters.js';
 import { findEvent, firstUnreadRevision, headOfStream, type StreamName } from './stream-reads.js';
 
 /** Reads a partition's events for a consumer, with a filter that follows the demand of its processes. */
 export class EventReader {
-  filter: ConsumerFilter;
+  filter: ClaimedFilter;
   /** Every event before this cursor was delivered to `read`'s caller, or was not wanted. */
   cursor: Cursor;
   private readonly context: ConsumerContext;
@@ -28,7 +30,7 @@ export class EventReader {
   /** The positions from before a restore. Without them, rewinding to the restored rows would repeat events. */
   private readonly inherited: Cursor['inherited'];
 
-  constructor(context: ConsumerContext, filter: ConsumerFilter, cursor: Cursor) {
+  constructor(context: ConsumerContext, filter: ClaimedFilter, cursor: Cursor) {
     this.context = context;
     this.filter = filter;
     this.cursor = cursor;
@@ -42,22 +44,21 @@ export class EventReader {
     return this.feed.isBehind;
   }
 
-  /** Whether a process asks for such events, or may yet return for them. */
+  /** Whether a process has asked for such events. It may have stopped since. */
   isWanted(event: FilteredEvent): boolean {
-    return isDemanded(this.demand, this.filter, event);
+    return claimsOf(this.filter).some((claim) => accepts(claim, event));
   }
 
   /**
-   * Adapts the filter to the processes' demand. This may move the cursor back, but never before an event that was
+   * Widens the filter to the processes' demand. This may move the cursor back, but never before an event that was
    * delivered.
    */
   adapt(demand: Demand): void {
     if (this.demand.filters.length > 0) this.attendedIndex = this.cursor.fromIndex;
     this.demand = demand;
     const before = this.filter;
-    const filter = filterFor(demand, before);
-    if (areAlike(filter, before)) return;
-    this.filter = filter;
+    this.filter = joinClaims([before, ...demand.filters]);
+    if (areAlike(this.filter, before)) return;
     // A newly wanted type is read from the start of the process that wants it, or from when the previous process
     // stopped, if earlier.
     const beginnings = demand.filters
@@ -69,6 +70,12 @@ export class EventReader {
     const isRewound = this.cursor.scan === undefined && fromIndex < this.cursor.fromIndex;
     const inherited = fromIndex === 0 ? this.inherited : undefined;
     this.restartAt(isRewound ? { fromIndex, sentEvents: 0, ...(inherited && { inherited }) } : this.cursor);
+  }
+
+  /** Drops the claims of processes that have stopped. At least one process must run. */
+  narrow(): void {
+    this.filter = joinClaims(this.demand.filters);
+    this.restartAt(this.cursor);
   }
 
   /** Reads one step. @param deliver returns false to leave the event, and all after it, unread */

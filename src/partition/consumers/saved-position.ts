@@ -1,6 +1,6 @@
 import { decodeCursor } from '../../codec/checkpoint.js';
-import { areAlike, type ConsumerFilter } from '../../core/consumer-filter.js';
-import type { ConsumerSettings, ConsumerStart, ProcessStart } from '../../core/consumers.js';
+import { type ClaimedFilter, haveSameClaims } from '../../core/consumer-filter.js';
+import type { ConsumerStart, ProcessStart } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
@@ -36,7 +36,7 @@ export class SavedPosition {
   /** The consumer's checkpoints, one for each aggregate. Empty before `load`. */
   records: readonly CheckpointRecord[] = [];
   /** The saved filter. */
-  filter: ConsumerFilter;
+  filter: ClaimedFilter;
   private readonly context: ConsumerContext;
   private beginning: Beginning = { recordedFromMs: 0 };
   private savedIndex = 0;
@@ -48,9 +48,9 @@ export class SavedPosition {
   /** The pending request to save the position. All callers of `requestSave` share it. */
   private requested: { saved: Promise<void>; resolve: () => void } | undefined;
 
-  constructor(context: ConsumerContext, settings: ConsumerSettings) {
+  constructor(context: ConsumerContext, filter: ClaimedFilter) {
     this.context = context;
-    this.filter = settings;
+    this.filter = filter;
   }
 
   /** Returns the saved position. Saves the first one of a new consumer. */
@@ -121,7 +121,7 @@ export class SavedPosition {
   /** Writes the position, the filter and the rows in one entry. @throws UNAVAILABLE when another replica has led meanwhile */
   async save(
     cursor: Cursor,
-    filter: ConsumerFilter,
+    filter: ClaimedFilter,
     totals: ReadonlyMap<string, TotalChange[]>,
     derivedAtIndex: number,
   ): Promise<void> {
@@ -140,7 +140,7 @@ export class SavedPosition {
     const isApplied = await saveCheckpoints(scope, cursor, {
       derivedAtIndex,
       dropped: [],
-      ...(!areAlike(filter, this.filter) && { isRedefining: true }),
+      ...(!haveSameClaims(filter, this.filter) && { isRedefining: true }),
       keepers: [...aggregateTypes].map((aggregateType) => {
         const id = checkpointIdOf(consumer.name, aggregateType);
         const counter = this.records.find((record) => record.id === id)?.counter ?? 0;

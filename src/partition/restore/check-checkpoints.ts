@@ -3,6 +3,7 @@
 import { decodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { checkAggregateType, checkConsumerName, checkCustomerId } from '../../core/check-names.js';
+import { type ConsumerFilter, claimsOf } from '../../core/consumer-filter.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkKey, decodeKey, encodeKey, LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
@@ -71,10 +72,13 @@ function checkCheckpoint(checkpoint: BackedUpCheckpoint): void {
     id === checkpointIdOf(consumer, aggregateType) && isByCustomer,
     'a consumer has a wrong name or kind',
   );
-  const { aggregateTypes, eventTypes, recordedFromMs, beganAtIndex = 0 } = settingsOf(checkpoint);
+  const { recordedFromMs, beganAtIndex = 0, ...filter } = settingsOf(checkpoint);
   const isTexts = (list: unknown) => Array.isArray(list) && list.every((item) => typeof item === 'string');
+  const isFilter = (one: ConsumerFilter | null) =>
+    isTexts(one?.aggregateTypes) && one!.aggregateTypes.length > 0 && isTexts(one!.eventTypes);
+  const claims = claimsOf(filter);
   demand(
-    isTexts(aggregateTypes) && aggregateTypes.length > 0 && isTexts(eventTypes),
+    Array.isArray(claims) && claims.length > 0 && [filter, ...claims].every(isFilter),
     'a consumer has no filter',
   );
   demand(Number.isFinite(recordedFromMs) && [0, 1].includes(beganAtIndex), 'a consumer has no beginning');

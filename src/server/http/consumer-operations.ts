@@ -57,6 +57,19 @@ export function consumerOperations({ calls }: HttpEnvironment): Operation[] {
     resolving('retry', 'Retry failed events now'),
     resolving('skip', 'Give up on failed events'),
     operation({
+      id: 'narrowConsumer',
+      call: 'changeConsumer',
+      method: 'POST',
+      path: '/v1/consumers/{name}/narrow',
+      summary: 'Skip the events that no running process asks for',
+      rights: RIGHTS_TO_CHANGE,
+      parameters: { name },
+      status: 204,
+      async run(parameters, { context }) {
+        await change('narrow', parameters, context);
+      },
+    }),
+    operation({
       id: 'forgetConsumer',
       call: 'changeConsumer',
       method: 'DELETE',
@@ -83,6 +96,7 @@ function consumerJson(view: ConsumerView): schemas.Consumer {
     behindMs: view.behindMs,
     waitingCount: view.waitingCount,
     parkedCount: view.parkedCount,
+    unserved: view.unserved,
     failedEvents: view.events.map((event) => ({
       customerId: event.customerId,
       aggregate: event.aggregateType,

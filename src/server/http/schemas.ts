@@ -308,6 +308,9 @@ export const Consumer = named(
     behindMs: z.number(),
     waitingCount: count,
     parkedCount: count,
+    unserved: names
+      .optional()
+      .describe('The events that wait because only a stopped process has asked for them.'),
     failedEvents: listOf(FailedEvent),
   }),
 );

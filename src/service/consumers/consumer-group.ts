@@ -1,5 +1,5 @@
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
-import { areAlike, joinFilters } from '../../core/consumer-filter.js';
+import { areAlike, joinClaims, joinFilters, unservedEvents } from '../../core/consumer-filter.js';
 import type {
   ConsumerSettings,
   ConsumerStart,
@@ -28,13 +28,11 @@ import type { Partition } from '../../partition/partition.js';
 import { messageSizeBytes } from '../../partition/read/message-size.js';
 import { writeSizeBytes } from '../../partition/write/prepare-append.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Logger } from '../../ports/logger.js';
 import type { AccountGate } from '../access/account-gate.js';
 import { ProcessFilters } from './process-filters.js';
 
 export interface ConsumerGroupOptions {
   clock: Clock;
-  logger: Logger;
   gate: Pick<AccountGate, 'accounts' | 'callerOf'>;
   reasons: RefusalReasons;
   /** The store of the whole cluster, for the writes that handlers return. */
@@ -85,7 +83,7 @@ interface Session {
 export class ConsumerGroup implements Consumer {
   /** The settings that the group was created with. Its processes may have other filters by now. */
   readonly settings: ConsumerSettings;
-  readonly filters: ProcessFilters;
+  readonly filters = new ProcessFilters();
   private readonly options: ConsumerGroupOptions;
   private readonly sessions = new Map<string, Session>();
   /**
@@ -107,7 +105,6 @@ export class ConsumerGroup implements Consumer {
   constructor(settings: ConsumerSettings, options: ConsumerGroupOptions) {
     this.settings = settings;
     this.options = options;
-    this.filters = new ProcessFilters(options.clock);
   }
 
   get name(): string {
@@ -144,13 +141,6 @@ export class ConsumerGroup implements Consumer {
   /** Serves these partitions and no others. */
   serve(partitions: ReadonlySet<Partition>): void {
     this.endSilent();
-    const narrowed = this.filters.poll();
-    if (narrowed !== undefined)
-      this.options.logger.warn(
-        narrowed,
-        `consumer '${this.name}' skips events that only a stopped process has asked for; start it again if you need them`,
-      );
-    this.adapt();
     for (const [partition, { job, handle }] of this.served) {
       if (partitions.has(partition) && (job.consumption !== undefined || this.hasWorkIn(partition))) continue;
       this.served.delete(partition);
@@ -223,6 +213,9 @@ export class ConsumerGroup implements Consumer {
     const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
     const failures = all.map((one) => one.failures.counts);
     const neededOptions = all.map((one) => one.failures.neededOptions).find(Boolean);
+    const { filters } = this.demand;
+    const isAttended = filters.length > 0 && all.length > 0;
+    const unserved = isAttended ? unservedEvents(joinClaims(all.map((one) => one.filter)), filters) : [];
     return {
       name: this.settings.name,
       processes: this.sessions.size,
@@ -231,6 +224,7 @@ export class ConsumerGroup implements Consumer {
       waitingCount: sum(failures.map(({ waitingCount }) => waitingCount)),
       parkedCount: sum(failures.map(({ parkedCount }) => parkedCount)),
       ...(neededOptions && { neededOptions }),
+      ...(unserved.length > 0 && { unserved }),
     };
   }
 
@@ -250,6 +244,11 @@ export class ConsumerGroup implements Consumer {
       this.consumptions.map((one) => one.failures.resolve(action, customerId)),
     );
     return counts.reduce((sum, count) => sum + count, 0);
+  }
+
+  /** Gives up the events that no running process asks for. Call it while `isResumed`, and while a process runs. */
+  async narrow(): Promise<void> {
+    await Promise.all(this.consumptions.map((one) => one.narrow()));
   }
 
   /** Resolves when its jobs have stopped. Never rejects. */

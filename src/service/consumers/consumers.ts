@@ -115,29 +115,31 @@ export class Consumers implements EventConsumers {
   async changeConsumer(request: ChangeConsumerRequest, context: CallContext): Promise<number> {
     const { nodeId, consumer, action, customerId } = request;
     if (nodeId === undefined) {
-      // A consumer must not be forgotten in part, so a missing leader stops the call before it changes anything.
-      const isForget = action === 'forget';
+      // A consumer must not be forgotten or narrowed in part, so a missing leader stops the call before it changes anything.
+      const needsAll = action === 'forget' || action === 'narrow';
       // Only all partitions together can say that there is no consumer, or no failed event.
       const views = await this.askAll(
         'listConsumers',
         { nodeId, consumer, limit: 1 },
         context,
-        (found) => isForget || found.flat().length === 0,
+        (found) => needsAll || found.flat().length === 0,
       );
       const known = mergeViews(views.flat(), 1);
       if (known.length === 0)
         throw new RingfoldError('INVALID_ARGUMENT', `there is no consumer '${consumer}'`, {
           details: { consumer },
         });
-      if (isForget) checkUnused(consumer, known[0]!.sessions);
+      if (action === 'forget') checkUnused(consumer, known[0]!.sessions);
+      if (action === 'narrow') checkRunning(consumer, known[0]!.sessions);
       const counts = await this.askAll(
         'changeConsumer',
         request,
         context,
-        (found) => isForget || found.every((count) => count === 0),
+        (found) => needsAll || found.every((count) => count === 0),
       );
       return counts.reduce((sum, count) => sum + count, 0);
     }
+    if (action === 'narrow') return await this.#narrow({ ...request, nodeId }, context);
     if (this.isElsewhere({ nodeId })) return await this.forward(nodeId, 'changeConsumer', request, context);
     if (action !== 'forget') return await this.resolve(consumer, action, customerId);
     checkUnused(consumer, this.groups.get(consumer)?.sessionCount ?? 0);
@@ -190,6 +192,22 @@ export class Consumers implements EventConsumers {
     const count = (await group?.resolve(action, customerId)) ?? 0;
     if (count === 0 && !knowsAllFailures) throw notCaughtUp(name);
     return count;
+  }
+
+  async #narrow(request: ChangeConsumerRequest & { nodeId: string }, context: CallContext): Promise<number> {
+    const { nodeId, consumer } = request;
+    if (this.isElsewhere(request)) {
+      // A node of level 12 does not know the action. It narrows by itself, and reports no unserved events.
+      const [view] = await this.listConsumers({ nodeId, consumer, limit: 1 }, context);
+      if (view?.sessions === 0) throw notCaughtUp(consumer);
+      return view?.unserved ? await this.forward(nodeId, 'changeConsumer', request, context) : 0;
+    }
+    const isCaughtUp = await this.catchUp();
+    const group = this.groups.get(consumer);
+    // The processes may not have reached this node yet.
+    if (!isCaughtUp || group?.isResumed === false || group?.sessionCount === 0) throw notCaughtUp(consumer);
+    await group?.narrow();
+    return 0;
   }
 
   /** Starts the consumers that this node's partitions have. Returns false if it may still be taking a partition over. */
@@ -315,6 +333,12 @@ function checkUnused(consumer: string, processes: number): void {
   throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer } });
 }
 
+function checkRunning(consumer: string, processes: number): void {
+  if (processes > 0) return;
+  const message = `the consumer '${consumer}' has no running process. Start all that are to stay, and then narrow it`;
+  throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer } });
+}
+
 function sumOf(one: ConsumerInventory, other: ConsumerInventory): ConsumerInventory {
   return {
     states: one.states + other.states,
@@ -328,6 +352,7 @@ function mergeViews(views: readonly ConsumerView[], limit: number): ConsumerView
   const merged = new Map<string, ConsumerView>();
   for (const view of views) {
     const known = merged.get(view.name);
+    const unserved = [...new Set([known?.unserved ?? [], view.unserved ?? []].flat())];
     merged.set(
       view.name,
       known === undefined
@@ -342,6 +367,7 @@ function mergeViews(views: readonly ConsumerView[], limit: number): ConsumerView
             behindMs: Math.max(known.behindMs, view.behindMs),
             waitingCount: known.waitingCount + view.waitingCount,
             parkedCount: known.parkedCount + view.parkedCount,
+            ...(unserved.length > 0 && { unserved }),
             events: [...known.events, ...view.events].slice(0, limit),
           },
     );

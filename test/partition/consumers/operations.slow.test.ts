@@ -134,3 +134,27 @@ it('forget says what it drops, and needs --yes only if there is something', asyn
   await idle.close();
   expect(await command('consumers', 'forget', 'desk')).toMatchObject({ exitCode: 0 });
 });
+
+it('a deployment that drops a type holds its events until `consumers narrow`', async () => {
+  const { client, consume, desk, command } = await start();
+  const handled: string[] = [];
+  const note: EventHandler = ({ type }) => void handled.push(type);
+  const old = consume({ eventTypes: ['tagged', 'untagged'] }, note);
+  await client.append('ana', TAGGED);
+  await expect.poll(() => handled).toEqual(['tagged']);
+  await using _new = consume({ eventTypes: ['tagged'] }, note);
+  await expect.poll(desk).toMatchObject({ processes: 2 });
+  expect(await command('consumers', 'narrow', 'desk')).toMatchObject({ exitCode: 3 });
+  await old.close();
+  await client.append('ana', [{ ...TAGGED, type: 'untagged' }, TAGGED]);
+  await expect.poll(desk).toMatchObject({ unserved: ['untagged events of customer'], appendsBehind: 1 });
+  for (const words of [['status'], ['consumers']]) {
+    const { stdout, stderr } = await command(...words);
+    expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toMatch(/untagged events.*consumers narrow desk/);
+  }
+  expect(handled).toEqual(['tagged']);
+  const { stdout } = await command('consumers', 'narrow', 'desk', '--json');
+  expect(JSON.parse(stdout)).toEqual({ skipped: ['untagged events of customer'] });
+  await expect.poll(() => handled).toEqual(['tagged', 'tagged']);
+  expect(await desk()).not.toHaveProperty('unserved');
+});

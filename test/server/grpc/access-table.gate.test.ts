@@ -315,6 +315,11 @@ const DATA: Record<string, Row<Client>> = {
     'POST /v1/consumers/{name}/retry',
   ],
   skip: [[...WORKERS, 'ops'], (client) => client.consumers.skip('mail'), 'POST /v1/consumers/{name}/skip'],
+  narrow: [
+    [...WORKERS, 'ops'],
+    (client) => client.consumers.narrow('mail'),
+    'POST /v1/consumers/{name}/narrow',
+  ],
   forget: [[...WORKERS, 'ops'], (client) => client.consumers.forget('mail'), 'DELETE /v1/consumers/{name}'],
   watchRoutes: [EVERYBODY, plainCall(DATA_CALLS.watchRoutes, {})],
   me: [EVERYBODY, undefined, 'GET /v1/me'],

@@ -59,6 +59,7 @@ it.each<[line: string, allowed: string, status: number, json?: unknown]>([
   ['GET /v1/consumers', 'operator', 200],
   ['POST /v1/consumers/none/retry', 'operator', 400],
   ['POST /v1/consumers/none/skip', 'operator', 400],
+  ['POST /v1/consumers/none/narrow', 'operator', 400],
   ['DELETE /v1/consumers/none', 'operator', 400],
   ['GET /v1/cluster', 'operator', 200],
   ['GET /v1/cluster/load', 'operator', 200],

@@ -775,7 +775,8 @@ class ConsumerView(_Message):
     events: Sequence[TroubledEvent]
     skips_imported: bool
     inventory: ConsumerView.Inventory
-    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., sessions: int | None = ..., appends_behind: int | None = ..., behind_ms: int | None = ..., waiting_count: int | None = ..., parked_count: int | None = ..., events: Sequence[TroubledEvent] | None = ..., skips_imported: bool | None = ..., inventory: ConsumerView.Inventory | None = ...) -> None: ...
+    unserved: Sequence[str]
+    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., sessions: int | None = ..., appends_behind: int | None = ..., behind_ms: int | None = ..., waiting_count: int | None = ..., parked_count: int | None = ..., events: Sequence[TroubledEvent] | None = ..., skips_imported: bool | None = ..., inventory: ConsumerView.Inventory | None = ..., unserved: Sequence[str] | None = ...) -> None: ...
 
 class TroubledEvent(_Message):
     customer_id: str
@@ -793,6 +794,7 @@ class ChangeConsumerRequest(_Message):
     ACTION_RETRY: int
     ACTION_SKIP: int
     ACTION_FORGET: int
+    ACTION_NARROW: int
     node_id: str
     consumer: str
     action: int

@@ -122,7 +122,7 @@ function importedEvent(type: string, aggregateType = 'customer'): FilteredEvent 
 function announcementOf(consumer: string, { type, isImported }: FilteredEvent): string {
   if (!isImported)
     return `The consumer ${consumer} can get events of this export, such as ${type}: they keep their marks, and these were not imported.`;
-  return `The consumer ${consumer} will get the new events of this import, such as ${type}. To leave them out, run it with \`imported: false\`.`;
+  return `The consumer ${consumer} will get the new events of this import, such as ${type}. To leave them out, run it with \`imported: false\`, and then run \`ringfold consumers narrow ${consumer}\`.`;
 }
 
 function eventsOf(items: readonly AppendItem[]): FilteredEvent[] {
