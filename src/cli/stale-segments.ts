@@ -4,7 +4,7 @@ import type { SegmentStaleness } from '../client/segment-types.js';
 export function stalenessNotes({ hasStaleDefinitions, staleSegments = [] }: SegmentStaleness): string[] {
   const notes = staleSegments.map(
     (name) =>
-      `Segment '${name}' is stale: it cannot be evaluated, so the recorded membership counts. ` +
+      `Segment '${name}' is stale: it cannot be evaluated, so the membership is unknown. ` +
       `For the reason, run \`ringfold segments why ${name} ID\`.`,
   );
   if (hasStaleDefinitions)

@@ -125,7 +125,7 @@ export interface SegmentControl {
 export interface SegmentStaleness {
   /** The segments' definitions could not be read, so the node has used the last ones that it had. */
   readonly hasStaleDefinitions?: true;
-  /** The segments that could not be evaluated for this person. Such a segment is listed if the person is a recorded member. */
+  /** The segments that could not be evaluated for this person. The list of names has none of them. */
   readonly staleSegments?: readonly string[];
 }
 

@@ -153,7 +153,7 @@ it('a segment that only level 8 accepts fails no person', async () => {
   async function expectAnswers(): Promise<void> {
     for (const id of members) {
       const person = await client.person(id, { include: { segments: true } });
-      expect(person).toMatchObject({ segments: ['outdated', 'working'], staleSegments: ['outdated'] });
+      expect(person).toMatchObject({ segments: ['working'], staleSegments: ['outdated'] });
     }
     const leaver = members.pop()!;
     await client.append(leaver, { type: 'consent-withdrawn', data: { purpose: 'news' } });

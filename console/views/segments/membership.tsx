@@ -76,8 +76,7 @@ export function Membership({ person }: { person: LoadedPerson }) {
       </ul>
       {stale.map((name) => (
         <p key={name} class="muted">
-          “{name}” is stale: it cannot be evaluated for this person, who is{' '}
-          {own.includes(name) ? 'a member as last recorded' : 'not listed as a member'}.
+          “{name}” is stale: it cannot be evaluated for this person.
         </p>
       ))}
     </Card>

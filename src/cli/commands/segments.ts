@@ -183,7 +183,9 @@ async function segmentsOf(session: Session, _: object, customerId: string): Prom
   const { callOptions, settings, out, notes } = session;
   const segments = await session.withClient(async (client) => {
     const names = await client.segmentsOf(customerId, callOptions);
-    return names.length > 0 || (await client.person(customerId, callOptions)) ? names : undefined;
+    return names.length > 0 || names.staleSegments || (await client.person(customerId, callOptions))
+      ? names
+      : undefined;
   });
   if (segments === undefined) return await nobody(session, customerId);
   const { staleSegments, hasStaleDefinitions } = segments;
@@ -191,7 +193,7 @@ async function segmentsOf(session: Session, _: object, customerId: string): Prom
   if (settings.json)
     await out.line(JSON.stringify({ customerId, segments, staleSegments, hasStaleDefinitions }));
   else if (segments.length > 0) await out.line(segments.join('\n'));
-  else await notes.prose(printable(`${customerId} is in no segment`));
+  else await notes.prose(printable(`${customerId} is in no ${staleSegments ? 'other ' : ''}segment`));
   return EXIT.ok;
 }
 

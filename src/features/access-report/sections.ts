@@ -111,13 +111,8 @@ function* identifiers(records: PersonRecords) {
 function* segments(records: PersonRecords) {
   yield html`<p>Segments are groups of customers. Rules assign you to them, based on the data in this report.</p>`;
   const { names, staleSegments = [] } = records.segments ?? {};
-  const current = names?.filter((name) => !staleSegments.includes(name));
-  yield* table(['You are now in'], current, (name) => [name]);
-  if (staleSegments.length > 0)
-    yield* table(['Could not be checked now', 'As last recorded'], staleSegments, (name) => [
-      name,
-      names?.includes(name) ? 'You are in it' : 'You are not in it',
-    ]);
+  yield* table(['You are now in'], names, (name) => [name]);
+  if (staleSegments.length > 0) yield* table(['Could not be checked now'], staleSegments, (name) => [name]);
   yield* changes(eventsOf(records, SEGMENTS_AGGREGATE, SEGMENT_CHANGES), SEGMENT_CHANGES, ['segment']);
 }
 

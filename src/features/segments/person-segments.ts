@@ -11,7 +11,7 @@ import { seesRecordedMembership } from './rights.js';
 
 export interface PersonSegments {
   readonly names: readonly string[];
-  /** The segments for which `names` follows the recorded membership. */
+  /** The segments that could not be evaluated. `names` has none of them. */
   readonly staleSegments: readonly string[];
 }
 
@@ -33,7 +33,7 @@ export async function personSegments(
       predicate instanceof RingfoldError ? undefined : await person.verdict(predicate).catch(unknownIfFailed);
     const holds = verdict?.holds ?? (await person.decide(partial));
     if (holds === undefined) staleSegments.push(name);
-    if (holds ?? (await wasMember(segment))) names.push(name);
+    else if (holds) names.push(name);
   }
   return { names, staleSegments };
 }

@@ -53,9 +53,7 @@ export const SegmentNames = named(
     segments: names,
     staleSegments: names
       .optional()
-      .describe(
-        'The segments that could not be evaluated for this person. `segments` has such a segment if the person is a recorded member.',
-      ),
+      .describe('The segments that could not be evaluated for this person. `segments` has none of them.'),
     hasStaleDefinitions: z
       .boolean()
       .optional()

@@ -67,7 +67,7 @@ export const person = tool({
       lacks,
       warning:
         found.staleSegments &&
-        'The `staleSegments` could not be evaluated, so `segments` may be out of date for them.',
+        'The `staleSegments` could not be evaluated, so it is unknown whether the person is in them.',
       untrusted: Object.fromEntries(
         Object.entries(parts).map(([name, part]) => [name, brief(part, STATE_LENGTH_MAX)]),
       ),

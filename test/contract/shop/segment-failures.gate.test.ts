@@ -1,12 +1,8 @@
 /**
  * A person's segments while some of them cannot be evaluated.
  *
- * A segment that cannot be evaluated for a person is stale. The answer then has the recorded membership, unless the
- * conditions that still work decide. `not` around a failed condition has failed too. If a build has not reached the
- * person, the recorded membership is that of the earlier definition, or there is none.
- *
- * A membership can reveal the value of a field, and Ringfold cannot tell whether a lost field was masked. So a masked
- * account gets the recorded membership only if that field's aggregate still exists and has no masks.
+ * A segment that cannot be evaluated for a person is stale, unless the conditions that still work decide. `not` around a
+ * failed condition has failed too. The person's names have no stale segment, whatever the recorded membership.
  */
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { NO_RIGHTS } from '../../../src/core/access/account.js';
@@ -62,7 +58,7 @@ beforeEach(() => {
 afterEach(() => node.close());
 
 const store = () => node.store;
-const { append, link, unlink, identify, removePerson } = peopleOf(store);
+const { append, link, identify } = peopleOf(store);
 const { define, why, changes } = segmentsOf(store);
 const { settled, built } = listsOf(store, () => clock);
 const score = (id: string, amount: number) => node.store.append(aScore(id, amount), anyCall);
@@ -81,7 +77,7 @@ it.each([
   { cause: 'an unreadable stream', model: throwingModel('won'), high: atLeast(10) },
   { cause: 'a fold that throws', model: throwingModel('scored'), high: atLeast(10), code: 'FOLD_FAILED' },
 ])(
-  'the conditions that still work decide, or else the recorded membership counts: $cause',
+  'the conditions that still work decide, or else the segment is stale: $cause',
   async ({ model, high, code = 'MODEL_OUTDATED' }) => {
     await Promise.all([score('ana', 10), score('ben', 1), agree('ana'), agree('ben')]);
     await Promise.all([
@@ -93,11 +89,11 @@ it.each([
     await restart(model);
 
     const stale = ['both', 'not-both'];
-    expect(await answer('ana')).toEqual({ names: ['both', 'either', 'working'], stale });
-    expect(await answer('ben')).toEqual({ names: ['either', 'not-both', 'working'], stale });
+    expect(await answer('ana')).toEqual({ names: ['either', 'working'], stale });
+    expect(await answer('ben')).toEqual({ names: ['either', 'working'], stale });
     expect(await answer('nobody')).toEqual({ names: [], stale: [] });
     await withdraw('ana');
-    expect(await answer('ana')).toEqual({ names: ['either', 'not-both'], stale: ['either'] });
+    expect(await answer('ana')).toEqual({ names: ['not-both'], stale: ['either'] });
     await expect(why('both', 'ana')).rejects.toMatchObject({ code });
     await settled('working');
     expect(await changes('ana')).toContain('left working');
@@ -120,7 +116,7 @@ it.each([
     const before = await answer(id);
     await withdraw(withdrawingId);
     expect(await answer(id)).toEqual({ names: [], stale: [] });
-    expect(before).toEqual({ names: ['both', 'news'], stale: ['both'] });
+    expect(before).toEqual({ names: ['news'], stale: ['both'] });
   }
 });
 
@@ -138,54 +134,29 @@ it('a condition that reads too many events leaves some for the others', async ()
   expect(await answer('ana')).toEqual({ names: ['c-light'], stale: ['a-heavy'] });
 });
 
-it('both customers keep a stale membership after an unlink, and a removal erases it', async () => {
-  await Promise.all([agree('ana'), agree('ben'), score('ben', 10)]);
-  await link('ana', 'ben');
-  await built('high', atLeast(10));
-  await restart(RENAMED);
-  await unlink('ana', 'ben');
-  for (const id of ['ana', 'ben']) expect(await answer(id)).toEqual({ names: ['high'], stale: ['high'] });
-  await removePerson('ben');
-  await agree('ben');
-  expect(await answer('ben')).toEqual({ names: [], stale: ['high'] });
-});
-
 it('a withdrawal behind a presumed link decides', async () => {
   const email = 'ana@example.com';
   await identify({ customerId: 'ana', email });
   await Promise.all([score(email, 10), agree(email)]);
   await built('both', { all: [atLeast(10), CONSENT] });
   await restart(RENAMED);
-  expect(await answer(email)).toEqual({ names: ['both'], stale: ['both'] });
+  expect(await answer(email)).toEqual({ names: [], stale: ['both'] });
   await withdraw('ana');
   expect(await answer(email)).toEqual({ names: [], stale: [] });
 });
 
-it("a stale membership outlasts the member's only aggregate, and counts for linked customers", async () => {
+it('a segment is stale for a member whose only aggregate the model has lost, and for linked customers', async () => {
   await agree('ben');
   await score('ana', 10);
   await built('high', atLeast(10));
   await restart(WITHOUT_GAME);
-  expect(await answer('ana')).toEqual({ names: ['high'], stale: ['high'] });
+  expect(await answer('ana')).toEqual({ names: [], stale: ['high'] });
   await agree('ana');
   await link('ben', 'ana');
-  expect(await answer('ben')).toEqual({ names: ['high'], stale: ['high'] });
+  expect(await answer('ben')).toEqual({ names: [], stale: ['high'] });
 });
 
-it('membership in a deleted segment does not count for a new one of its name', async () => {
-  await score('ana', 10);
-  await built('high', atLeast(10));
-  await restart(throwingModel('scored'));
-  await node.store.deleteSegment({ name: 'high' }, anyCall);
-  await built('high', atLeast(20));
-  // The build has dropped the old record. Put it back, as for a person whom the build has not reached.
-  const checked = { shared: [], failed: [], dueAtMs: 0, revision: 0, deleted: [] };
-  const record = [anEvent('checked', checked), anEvent('entered', { segment: 'high' })];
-  await node.ownCalls.append(anAppend('ana', record, { aggregateType: '$segments' }), anyCall);
-  expect(await answer('ana')).toEqual({ names: [], stale: ['high'] });
-});
-
-it('a masked account gets no membership that may reveal a masked value', async () => {
+it('a masked account gets no stale segment that names a masked value', async () => {
   await append('ana', anEvent('registered', { name: 'Ana' }));
   await score('ana', 10);
   await define('named', { any: [atLeast(20), { state: 'profile.name', eq: 'Ana' }] });

@@ -75,7 +75,7 @@ describe('a segment whose path is lost', () => {
       const rights = { ...NO_RIGHTS, read: ['customer', 'game'], masked };
       const request = { customerId: 'ben', viewer: new Caller('mailer', rights) };
       expect(await node.ownCalls.getPersonSegments(request, anyCall)).toMatchObject({
-        names: ['idle'],
+        names: [],
         staleSegments: ['idle'],
       });
     },
@@ -229,7 +229,7 @@ it('a segment whose aggregate is gone is named to its readers, and only to them'
     const viewer = new Caller('mailer', { ...NO_RIGHTS, read });
     return node.ownCalls.getPersonSegments({ customerId: 'ana', viewer }, anyCall);
   };
-  expect(await askAsReaderOf('customer', 'game')).toMatchObject({ names: ['idle'], staleSegments: ['idle'] });
+  expect(await askAsReaderOf('customer', 'game')).toMatchObject({ names: [], staleSegments: ['idle'] });
   expect(await askAsReaderOf('customer')).toMatchObject({ names: [], staleSegments: [] });
 });
 

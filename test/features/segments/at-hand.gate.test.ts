@@ -144,7 +144,7 @@ it('an event that a condition skips cannot fail it, and `segmentsOf` follows the
   await expect(node.store.get(aGet('ana'), anyCall)).rejects.toMatchObject({ code: 'FOLD_FAILED' });
   const { count } = await built('vip', { state: 'tags', contains: 'vip' });
   const { names, staleSegments } = await node.store.getPersonSegments({ customerId: 'ana' }, anyCall);
-  expect({ names, staleSegments }).toEqual({ names: ['vip'], staleSegments: ['vip'] });
+  expect({ names, staleSegments }).toEqual({ names: [], staleSegments: ['vip'] });
   expect({ count, listed: await members('vip') }).toEqual({ count: 1, listed: ['ana'] });
 });
 
@@ -239,11 +239,11 @@ it('a person whose fold throws, alone or only when merged, is no member but stay
     ['eva', 2],
   ]);
 
-  // A member whose fold begins to throw keeps its stored membership, but is not exported.
+  // A member whose fold begins to throw is stale, and is not exported.
   await shop.append('fay', anEvent('tagged', { tag: 'fire' }));
   await shop.settled('tagged');
   expect(await shop.node.store.getPersonSegments({ customerId: 'fay' }, anyCall)).toMatchObject({
-    names: ['tagged'],
+    names: [],
     staleSegments: ['tagged'],
   });
   expect([await shop.members('tagged'), await shop.changes('eva')]).toEqual([

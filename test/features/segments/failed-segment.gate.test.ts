@@ -19,12 +19,12 @@ it('`ringfold cluster` is ready with a failed segment', async () => {
   await expect.poll(report).toMatchObject({ isReady: true, problems: [{ kind: 'segment_failed' }] });
 });
 
-it('every entrance names a stale segment, for members and others', async () => {
+it('every entrance names a stale segment apart from the current ones, for members and others', async () => {
   const node = await nodeWithFailedSegment();
   await using client = connect(node.address);
   await client.append('ben', { type: 'tagged', data: { tag: 'vip' } });
 
-  for (const [id, segments] of Object.entries({ ana: ['low', 'vip'], ben: ['vip'] })) {
+  for (const id of ['ana', 'ben']) {
     const names = await client.segmentsOf(id);
     const answers = [
       { segments: [...names], staleSegments: names.staleSegments },
@@ -37,9 +37,9 @@ it('every entrance names a stale segment, for members and others', async () => {
       answers.push(JSON.parse((await runAt(node, [...words, '--json'])).stdout));
       expect((await runAt(node, words)).stderr).toContain("'low' is stale");
     }
-    for (const answer of answers) expect(answer).toMatchObject({ segments, staleSegments: ['low'] });
+    for (const answer of answers) expect(answer).toMatchObject({ segments: ['vip'], staleSegments: ['low'] });
   }
-  expect((await client.persons.accessReport('ana'))!.html).toMatch(/As last recorded.*low.*You are in it/s);
+  expect((await client.persons.accessReport('ana'))!.html).toMatch(/Could not be checked now.*low/s);
   await expect(client.segments.member('low', 'ana')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
 
   await client.segments.define('low', { state: 'rank', lt: 1 });

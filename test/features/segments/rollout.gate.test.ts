@@ -93,7 +93,7 @@ it('every node answers while the nodes lose an aggregate one by one', async () =
       for (const customerId of IDS)
         expect(
           await cluster.patiently(async () => member.node.store.getPersonSegments({ customerId }, anyCall)),
-        ).toMatchObject({ names: ['high'], ...(member === changed && { staleSegments: ['high'] }) });
+        ).toMatchObject(member === changed ? { names: [], staleSegments: ['high'] } : { names: ['high'] });
   }
 });
 

@@ -53,7 +53,7 @@ it('a person comes with its stale segments', async () => {
   const { call } = await assistantOf({ node: await nodeWithFailedSegment() });
   expect(await call('person', { customerId: 'ana' })).toMatchObject({
     warning: expect.stringContaining('out of date'),
-    untrusted: { segments: ['low', 'vip'], staleSegments: ['low'] },
+    untrusted: { segments: ['vip'], staleSegments: ['low'] },
   });
 });
 

@@ -31,7 +31,7 @@ class SegmentNames(list[str]):
     """A person's segments.
 
     `has_stale_definitions`: the definitions could not be read, so the node has used its last ones.
-    `stale_segments`: the segments that could not be evaluated. The recorded membership counts for them.
+    `stale_segments`: the segments that could not be evaluated. The list has none of them.
     """
 
     has_stale_definitions: bool = False
