@@ -25,6 +25,7 @@ export function addRestoreCommand(program: Command, parts: ProgramParts): void {
     .description('Restore a backup into a new cluster, or restore one customer.')
     .argument('<directory>', 'directory, file, s3://bucket/prefix, or - for stdin')
     .option('--until <time>', 'leave out events that were recorded later', parseTime)
+    .option('--accept-consumer-gaps', "with --until: accept the loss of consumers' later writes")
     .option('--customer <customerId>', 'restore only this customer; the cluster need not be empty')
     .addOption(
       new Option(

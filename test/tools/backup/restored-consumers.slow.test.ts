@@ -197,7 +197,7 @@ describe('a consumer after a restore', () => {
     expect(await worker(target.client, undefined, { aggregates: ['log'] }).finish(31)).toHaveLength(31);
   });
 
-  it('with --until repeats no event, and gets the new events that take the revisions of lost ones', async () => {
+  it('with --until needs an option, repeats no event, and gets the new events that take the revisions of lost ones', async () => {
     const source = await TestCluster.start({ partitions: 2 });
     for (const customerId of ['ida', 'jon']) await source.client.append(customerId, tagged('kept'));
     const until = new Date();
@@ -205,8 +205,11 @@ describe('a consumer after a restore', () => {
     await source.client.append('ida', [tagged('lost'), tagged('lost')]);
     await worker(source.client, remembering).finish(4);
     const target = await TestCluster.start({ partitions: 3 });
-    const notes = await target.restore(await source.backUp(), '--until', until.toISOString());
-    expect(notes).toContain('Consumers cannot be turned back (mail)');
+    const words = [await source.backUp(), '--until', until.toISOString()] as const;
+    const { exitCode, stderr } = await target.run(['restore', ...words]);
+    expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/turn back.*\(mail\)/s)]);
+    expect(await target.client.get('ida')).toBeUndefined();
+    await target.restore(...words, '--accept-consumer-gaps');
     for (const customerId of ['ida', 'jon']) await target.client.append(customerId, tagged('new'));
     expect(await worker(target.client).finish(2)).toEqual(['ida new', 'jon new kept']);
     expect(await inventory(target.client)).toMatchObject({ states: 1, timers: 1 });

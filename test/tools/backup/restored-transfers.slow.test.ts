@@ -149,7 +149,7 @@ describe.each(['owed', 'paid'] as const)('a transfer ends once if refunds are %s
     transfer(source, refunds);
     await source.client.for(wallet).append('ana', { type: 'sent', data: { to: { open: 1 } } });
     await waitUntil(async () => (await centsOf(source, 'open')) === 2, 'the later transfer');
-    await target.restore(await source.backUp(), '--until', until.toISOString());
+    await target.restore(await source.backUp(), '--until', until.toISOString(), '--accept-consumer-gaps');
     await expectEachOnce(target);
   });
 

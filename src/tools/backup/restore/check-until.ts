@@ -2,6 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { type Backup, type BackupPart, ROW_FORMAT } from '../format/manifest.js';
 import { readPart } from '../format/read-part.js';
 import { valuesBackupAt } from '../merge/merged-histories.js';
+import { CheckpointsRestore } from './restore-checkpoints.js';
 
 /**
  * Refuses an `--until` that is later than the backup: the restore would silently lack the events in between.
@@ -38,9 +39,22 @@ export async function checkUntil(chain: readonly Backup[], untilMs: number): Pro
 }
 
 /**
- * Returns notes on the data in this backup that `--until` cannot turn back exactly. Views and consumers have their own
- * notes.
+ * Refuses to turn a backup's events back without its consumers. A transfer could keep its debit and lose its credit.
+ * @throws INVALID_ARGUMENT
  */
+export async function checkNoConsumerAhead(chain: readonly Backup[], untilMs: number): Promise<void> {
+  if (chain.at(-1)!.manifest.format !== ROW_FORMAT) return;
+  const { consumersAhead } = await CheckpointsRestore.prepare({ chain, untilMs });
+  if (consumersAhead.length === 0) return;
+  throw refusal(
+    chain,
+    `--until cannot turn back the consumers of this backup (${consumersAhead.join(', ')}). They get no event or timer a ` +
+      'second time, so what they wrote after that time for an earlier event would be lost, such as the credit of a ' +
+      'transfer. Nothing was written. Restore an earlier backup without --until, or add --accept-consumer-gaps',
+  );
+}
+
+/** Returns notes on the data in this backup that `--until` cannot turn back exactly. Views have their own notes. */
 export function untilNotes(chain: readonly Backup[], untilMs: number): string[] {
   const has = (count: (part: BackupPart) => number | undefined) =>
     chain.some(({ manifest }) => manifest.parts.some((part) => (count(part) ?? 0) > 0));

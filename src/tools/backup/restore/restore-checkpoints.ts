@@ -87,20 +87,19 @@ export class CheckpointsRestore {
 
   /** Notes on the views and consumers that are not restored as they were. Print them before anything is written. */
   get lines(): string[] {
-    const { plan, earlier } = this;
+    const { plan } = this;
     const lines = [...plan.viewFates].flatMap(([id, fate]) => this.lineOf(id, fate) ?? []);
     for (const name of plan.partialConsumers)
       lines.push(
         `The consumer '${name}' was being started or forgotten during the backup, and is restored. If you had ` +
           `forgotten it, run \`ringfold consumers forget ${name}\` again.`,
       );
-    if (earlier !== undefined && plan.consumers.length > 0)
-      lines.push(
-        `Consumers cannot be turned back (${plan.consumers.join(', ')}). They get no event and no timer a second time, ` +
-          'even if its writes came after --until and are left out. Where a later event has changed the state or ' +
-          'timers of a stream, both are left out, and its unfinished writes too.',
-      );
     return lines;
+  }
+
+  /** The consumers whose positions and states are later than `untilMs`. */
+  get consumersAhead(): string[] {
+    return this.earlier === undefined ? [] : this.plan.consumers;
   }
 
   /** The projections with shared totals, with their positions among the customers of a hash. */

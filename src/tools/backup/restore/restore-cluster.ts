@@ -24,7 +24,7 @@ import { removalsToApply } from '../removals/removals-to-apply.js';
 import { SpillStore } from '../removals/spill-store.js';
 import { verifyRemainingRows } from '../verify/verify-backup.js';
 import { awaitIndexes } from './await-indexes.js';
-import { checkUntil, reachOf, untilNotes } from './check-until.js';
+import { checkNoConsumerAhead, checkUntil, reachOf, untilNotes } from './check-until.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import { knownPermissions, type Permissions } from './known-permissions.js';
 import { takeStep } from './load-rows.js';
@@ -34,6 +34,7 @@ import { restoreRows } from './restore-rows.js';
 
 export interface ClusterRestoreOptions {
   until?: Date;
+  acceptConsumerGaps?: boolean;
   removals?: string;
   ignoreLedger?: boolean;
   /** The backup came through a pipe or as a single file. */
@@ -69,6 +70,7 @@ export async function restoreCluster(
   session: Session,
   {
     until,
+    acceptConsumerGaps,
     removals: file,
     ignoreLedger = false,
     isStreamed,
@@ -80,6 +82,7 @@ export async function restoreCluster(
   const untilMs = until?.getTime();
   if (untilMs !== undefined) await checkUntil(chain, untilMs);
   for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
+  if (untilMs !== undefined && !acceptConsumerGaps) await checkNoConsumerAhead(chain, untilMs);
   const removals = await removalsToApply({
     chain,
     file,
