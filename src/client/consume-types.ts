@@ -166,7 +166,7 @@ export type NewTimer = { name: string; data?: unknown } & (
       at?: undefined;
     }
   | {
-      /** A time as for `occurredAt`, or milliseconds since 1970. At most 100 years ahead. */
+      /** A time as for `occurredAt`, or milliseconds since 1970. At most 100 years ahead. Seconds are refused. */
       at: TimeInput | number;
       afterMs?: undefined;
     }

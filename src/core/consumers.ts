@@ -1,5 +1,5 @@
 import type { ConsumerFilter } from './consumer-filter.js';
-import type { CallContext, RecordedEvent, WriteRequest } from './customer-store.js';
+import type { CallContext, RecordedEvent, StreamEvents, WriteRequest } from './customer-store.js';
 import type { RingfoldError } from './errors.js';
 
 /** A consumer's name and filter. */
@@ -111,10 +111,15 @@ export interface DeliveryDone {
   readonly kind: 'done';
   /** Undefined keeps the state, and empty clears it. */
   readonly state: Uint8Array | undefined;
-  readonly writes: readonly WriteRequest[];
+  readonly writes: readonly HandlerWrite[];
   readonly later: readonly TimerRequest[];
   /** The names of the timers to cancel. */
   readonly cancelled: readonly string[];
+}
+
+export interface HandlerWrite extends WriteRequest {
+  /** `isUnnamed`: the handler has named no aggregate, so `aggregateType` is the default. */
+  streams: readonly (StreamEvents & { readonly isUnnamed?: boolean })[];
 }
 
 export const NO_EFFECTS: DeliveryDone = {

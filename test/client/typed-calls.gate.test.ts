@@ -7,6 +7,7 @@ import {
   customer,
   defineAggregate,
   type Effects,
+  type NewEvent,
 } from '../../src/client/index.js';
 import { type Aggregate, z } from '../../src/core/model/index.js';
 import { startGuardedNode } from '../support/guarded-node.js';
@@ -130,33 +131,49 @@ it("the result of `onRefused` goes to the consumer's aggregate too", async () =>
   await expect.poll(() => eventsOf(client, 'ana')).toEqual(['wallet opened', 'wallet received']);
 });
 
-it('an ambiguous result means what it does in an untyped consumer, and causes a warning', async () => {
-  const warnings = recordWarnings();
+it('a result is refused if it names no aggregate, and both `customer` and the wallet have its event', async () => {
   const mirror = customer.extend({
     stateVersion: 1,
     events: { received: { schema: amount, fold: () => ({}) } },
   });
   await using client = await openClient([mirror]);
+  const errors = new Map<string, string>();
+  const optionsOf = (name: string) => ({
+    ...onOpening,
+    onError: ({ message }: Error) => void errors.set(name, message),
+  });
+  const toBo = (events: NewEvent) => () => ({ append: [{ customerId: 'bo', events }] });
+  await using _typed = client.for(wallet).consume('typed', optionsOf('typed'), toBo(received));
+  const both = { aggregates: ['customer', 'wallet'] };
+  await using _untyped = client.consume('untyped', { ...optionsOf('untyped'), ...both }, toBo(closed));
+  await using _named = client.for(wallet).consume('named', optionsOf('named'), () => ({
+    append: [{ customerId: 'cy', aggregate: 'customer', events: closed }],
+  }));
+  await using _ofCustomer = client.consume('customer', { from: 'beginning' }, ({ customerId }) =>
+    customerId === 'cy' ? { append: [{ customerId: 'di', events: received }] } : undefined,
+  );
+  await expect.poll(() => eventsOf(client, 'di')).toEqual(['customer received']);
+  await expect
+    .poll(() => Object.fromEntries(errors))
+    .toEqual({
+      typed: expect.stringContaining("both 'customer' and 'wallet' have the event 'received'"),
+      untyped: expect.stringContaining("both 'customer' and 'wallet' have the event 'closed'"),
+    });
+  expect(await eventsOf(client, 'bo')).toEqual([]);
+});
+
+it('a result without a version is read as the default version, and causes a warning', async () => {
+  const warnings = recordWarnings();
+  await using client = await openClient();
   await using _consumer = client.for(wallet).consume(
-    'mirror',
+    'prize',
     onOpening,
     (): Effects => ({
-      append: [
-        { customerId: 'bo', events: received },
-        { customerId: 'cy', events: received },
-        { customerId: 'di', events: closed },
-        { customerId: 'ed', aggregate: 'wallet', events: { type: 'won', data: { euros: 2 } } },
-      ],
+      append: [{ customerId: 'ed', aggregate: 'wallet', events: { type: 'won', data: { euros: 2 } } }],
     }),
   );
-  await expect.poll(() => eventsOf(client, 'bo')).toEqual(['customer received']);
-  await expect.poll(() => eventsOf(client, 'di')).toEqual(['customer closed']);
   await expect.poll(() => client.for(wallet).get('ed')).toMatchObject({ state: { cents: 200 } });
-  expect(warnings).toEqual([
-    expect.stringContaining("'won' is read as version 1"),
-    expect.stringContaining("'received' goes to the aggregate 'customer'"),
-    expect.stringContaining("'closed' goes to the aggregate 'customer'"),
-  ]);
+  expect(warnings).toEqual([expect.stringContaining("'won' is read as version 1")]);
 });
 
 it('a consumer needs no right for `customer` to append to its own aggregate', async () => {

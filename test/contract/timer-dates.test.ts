@@ -35,6 +35,7 @@ it.each([0, -1, Date.UTC(2020, 0)])('the past date %i is due now, after the stor
 it.each([
   [renewAt(Date.UTC(9999, 0)), "'renew' must be due within 100 years, not at 9999-01-01T00:00:00.000Z"],
   [renewAt(-(2 ** 60)), `not at ${-(2 ** 60)}`],
+  [renewAt(1_830_000_000), 'If 1830000000 is a Unix time in seconds, multiply it by 1000'],
   [renewAt(0, 5), "'renew' has both a date and a delay"],
 ])('a bad date fails only its own delivery: %#', async (outcome, message) => {
   const mail = await openConsumedNode();

@@ -62,7 +62,8 @@ function checkedEffects(effects: Effects): DeliveryDone {
       ...Array.from(append, (item, at) => {
         checkFieldNames(item, ['customerId', 'aggregate', 'events'], `append[${at}]`);
         const { customerId, ...stream } = appendRequest(item);
-        return { customerId, appendId: NO_BYTES, streams: [stream], values: [] };
+        const streams = [item.aggregate ? stream : { ...stream, isUnnamed: true }];
+        return { customerId, appendId: NO_BYTES, streams, values: [] };
       }),
       ...Array.from(values, ({ customerId, ...change }, at) => {
         checkText(customerId, `values[${at}].customerId`);

@@ -15,11 +15,10 @@ type Handled = { readonly customerId: string; readonly type?: string };
 const REFUSALS_OF_TYPE: readonly ErrorCode[] = ['UNKNOWN_EVENT', 'UNKNOWN_AGGREGATE', 'PERMISSION_DENIED'];
 
 /**
- * Chooses the aggregate for the appends of a typed consumer that name none.
+ * Names a typed consumer's own aggregate in the appends that only this aggregate can take.
  *
- * The default is `customer`, and released programs rely on that. So an append goes to the consumer's own aggregate only
- * if that lists all its events, and `customer` cannot take them. The node is asked, because its model may extend or
- * replace `customer`. Malformed results are passed on unchanged, for the consumer to check.
+ * The node is asked whether `customer` takes an event, because its model may extend or replace `customer`. Any other
+ * append is passed on unchanged: it goes to `customer`, or the node refuses it as ambiguous.
  */
 export class ResultRouter {
   readonly #client: Client;
@@ -79,9 +78,6 @@ export class ResultRouter {
     for (const type of isCopy ? [] : types) {
       if (!(this.#answers.get(type) ?? (await this.#customerTakes(append.customerId, type)))) return false;
     }
-    this.#warnOnce(
-      `'${types[0]}' goes to the aggregate 'customer', although '${this.#own.type}' has such an event. Set \`aggregate\` in the result`,
-    );
     return true;
   }
 

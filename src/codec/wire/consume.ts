@@ -8,6 +8,7 @@ import type {
   DeliveryContent,
   FinishedDelivery,
   FinishRequest,
+  HandlerWrite,
   ListConsumersRequest,
   RefusedWrite,
   TakeRequest,
@@ -192,7 +193,7 @@ function finishedFromWire({ id, done, failed }: Message<'FinishedDelivery'>): Fi
     outcome: {
       kind: 'done',
       state: state ?? undefined,
-      writes: (writes ?? []).map((write) => writeRequestFromWire(write as Message<'WriteRequest'>)),
+      writes: (writes ?? []).map((write) => handlerWriteFromWire(write as Message<'WriteRequest'>)),
       later: (later ?? []).map(({ name, afterMs, atMs, data }) => ({
         name: name ?? '',
         afterMs: atMs != null && afterMs === AFTER_MS_OF_DATE ? 0 : (afterMs ?? 0),
@@ -204,6 +205,21 @@ function finishedFromWire({ id, done, failed }: Message<'FinishedDelivery'>): Fi
   };
 }
 
+function handlerWriteFromWire(message: Message<'WriteRequest'>): HandlerWrite {
+  const write = writeRequestFromWire(message);
+  const streams = write.streams.map((stream, at) =>
+    message.streams[at]!.aggregateType ? stream : { ...stream, isUnnamed: true },
+  );
+  return { ...write, streams };
+}
+
+function handlerWriteToWire(write: HandlerWrite): ringfold.v1.IWriteRequest {
+  const streams = write.streams.map((stream) =>
+    stream.isUnnamed ? { ...stream, aggregateType: '' } : stream,
+  );
+  return writeRequestToWire({ ...write, streams });
+}
+
 function finishRequestToWire({ deliveries, ...request }: FinishRequest): ringfold.v1.IFinishEventsRequest {
   return {
     ...request,
@@ -212,7 +228,7 @@ function finishRequestToWire({ deliveries, ...request }: FinishRequest): ringfol
       const { state, writes, later, cancelled } = outcome;
       const done = {
         state,
-        writes: writes.map(writeRequestToWire),
+        writes: writes.map(handlerWriteToWire),
         later: [...later],
         cancelled: [...cancelled],
       };

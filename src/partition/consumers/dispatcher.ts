@@ -9,7 +9,7 @@ import { type Lane, Lanes, type WorkItemKind } from './customer-lanes.js';
 import type { Place } from './delivery-window.js';
 import { DueWork, type DueWorkParts, timerBefore } from './due-work.js';
 import type { FailedEvents } from './failed-events.js';
-import { chainOf, effectsOf } from './handler-effects.js';
+import { chainOf, checkUnambiguous, effectsOf } from './handler-effects.js';
 import type { Interest } from './process-filters.js';
 import { Refusals } from './refusals.js';
 import {
@@ -304,8 +304,9 @@ export class Dispatcher {
     { name, item, delivery, refusalMode }: Task,
     outcome: DeliveryDone,
   ): ConsumedStream {
-    const { progress } = this.parts;
+    const { progress, reader } = this.parts;
     const { scope, consumer, environment } = this.context;
+    checkUnambiguous(outcome, environment.model, [name.aggregateType, ...reader.filter.aggregateTypes]);
     const cause = causeBefore(item, delivery);
     const { writes: unchecked, timers } = effectsOf(outcome, {
       consumer: consumer.name,

@@ -3,6 +3,8 @@ import type { DeliveryDone, TimerRequest } from '../../core/consumers.js';
 import type { ProposedEvent, RecordedEvent, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
+import { refusalOfType } from '../../core/model/event-type-selection.js';
+import type { Model } from '../../core/model/model.js';
 import type { ConsumerTimer } from '../../core/stream/consumer-stream-state.js';
 import { hexText, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { writeSizeBytes } from '../write/prepare-append.js';
@@ -23,6 +25,8 @@ export interface EffectsContext {
 
 /** A later date is probably a mistake, such as microseconds. Past this limit, the event fails with `INVALID_ARGUMENT`. */
 const TIMER_YEARS_MAX = 100;
+/** A date from 1970 to March 1973 is a time in seconds, or a delay. It fails the event, because it would be due at once. */
+const TIMER_AT_MS_MIN = 1e11;
 const YEAR_MS = 365.25 * 86_400_000;
 
 /**
@@ -92,6 +96,28 @@ export function effectsOf(
   };
 }
 
+/**
+ * Refuses an append that names no aggregate, if both the default aggregate and one that the consumer reads have its events.
+ * @throws INVALID_ARGUMENT
+ */
+export function checkUnambiguous({ writes }: DeliveryDone, model: Model, readTypes: readonly string[]): void {
+  for (const { aggregateType, events, isUnnamed } of writes.flatMap(({ streams }) => streams)) {
+    if (!isUnnamed || events.length === 0) continue;
+    const other = model.aggregates.find(
+      ({ type, eventVersions }) =>
+        type !== aggregateType &&
+        readTypes.includes(type) &&
+        events.every((event) => eventVersions.has(event.type)),
+    );
+    if (other === undefined || events.some(({ type }) => refusalOfType(model.aggregate(aggregateType), type)))
+      continue;
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `both '${aggregateType}' and '${other.type}' have the event '${events[0]!.type}': set \`aggregate\` in the append`,
+    );
+  }
+}
+
 /** Adds the chain and the cause to each event. They replace a handler's own, which may be copies from another event. */
 function stampedWrites(writes: readonly WriteRequest[], context: EffectsContext): WriteRequest[] {
   const { consumer, customerId, chain, cause } = context;
@@ -159,6 +185,10 @@ function checkTime({ name, afterMs, atMs }: TimerRequest, nowMs: number): void {
     throw refusal(`must come after 0 to ${LIMITS.valueTtlMsMax} ms, not after ${afterMs}`);
   if (atMs === undefined) return;
   if (afterMs !== 0) throw refusal('has both a date and a delay');
+  if (atMs > 0 && atMs < TIMER_AT_MS_MIN)
+    throw refusal(
+      `is set for ${new Date(atMs).toJSON()}. If ${atMs} is a Unix time in seconds, multiply it by 1000`,
+    );
   if (!(Number.isSafeInteger(atMs) && atMs <= nowMs + TIMER_YEARS_MAX * YEAR_MS))
     throw refusal(`must be due within ${TIMER_YEARS_MAX} years, not at ${new Date(atMs).toJSON() ?? atMs}`);
 }
