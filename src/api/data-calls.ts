@@ -18,7 +18,7 @@ import type { SearchContext } from '../core/access/authentication-gate.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
-import { readableModel } from '../core/readable-model.js';
+import { otherAggregatesFor, readableModel } from '../core/readable-model.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
 import { ACCESS_REPORT_CALLS } from './access-report-calls.js';
@@ -207,7 +207,12 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     filter: (getAll, access) => async (request, context) => {
       const caller = access.callerOf(context.principal);
       const all = await getAll(request, context);
-      return caller === undefined ? all : { ...all, ...readableModel(access.model, caller) };
+      if (caller === undefined) return all;
+      return {
+        ...all,
+        ...readableModel(access.model, caller),
+        otherAggregates: otherAggregatesFor(caller, all),
+      };
     },
   }),
 

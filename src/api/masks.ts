@@ -69,6 +69,7 @@ function maskedState(aggregate: Aggregate, state: Uint8Array, stateVersion: numb
 export const maskBatches: Filter<ReadRequest, AsyncIterable<ReadBatch>> =
   (read, { model }) =>
   (request, context) => {
+    model.aggregate(request.aggregateType);
     const mask = storedEventMask(request, model);
     return mapped(read({ ...request, asStored: true }, context), (batch) => ({
       ...batch,

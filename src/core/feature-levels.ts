@@ -14,6 +14,8 @@ export const FEATURE_LEVEL = 13;
 export const FEATURE_LEVELS = {
   /** A subscription fails at events that retention has dropped, and a cursor records which gaps it has accepted. */
   wholeSubscriptions: 13,
+  /** A subscription can ask for the aggregate `*`, so SQL loads the aggregates that the model lacks. */
+  anyAggregate: 13,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

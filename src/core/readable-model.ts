@@ -1,8 +1,10 @@
+import { ALL } from './access/account.js';
 import type { Caller } from './access/caller.js';
 import type { Aggregate, Retain } from './model/aggregate.js';
 import { fingerprintOf } from './model/fingerprint.js';
 import type { Model } from './model/model.js';
 import type { RunningModel } from './model/model-outline.js';
+import { isReserved } from './reserved-names.js';
 import type { ClusterBuilds } from './view-builds.js';
 
 /** What a program that keeps a copy of the data must know to tell whether its copy is still valid. */
@@ -13,6 +15,8 @@ export interface ReadableModel {
   readonly masked?: true;
   /** The aggregates that the caller may read. */
   readonly aggregates: readonly ReadableAggregate[];
+  /** The aggregates outside the model whose stored events the caller may read, or `*` for any. */
+  readonly otherAggregates?: readonly string[] | undefined;
   /** Only with `withOutline`. */
   readonly outline?: RunningModel;
   /** Only with `withNames`. */
@@ -64,6 +68,13 @@ export function readableModel(model: Model, caller: Caller | undefined): Readabl
     ...(caller?.rights.masked && { masked: true }),
     aggregates: aggregates.map((aggregate) => readable(aggregate, caller?.rights.masked ?? false)),
   };
+}
+
+/** Narrows `otherAggregates` to a caller's rights. Without its masks, an aggregate is hidden from a masked account. */
+export function otherAggregatesFor({ rights }: Caller, all: ReadableModel): readonly string[] | undefined {
+  if (rights.masked) return undefined;
+  if (rights.read.includes(ALL)) return all.otherAggregates;
+  return rights.read.filter((name) => !isReserved(name) && !all.aggregates.some(({ type }) => type === name));
 }
 
 function readable(aggregate: Aggregate, isMasked: boolean): ReadableAggregate {

@@ -3,12 +3,14 @@ import { CALLS, type Calls } from '../api/calls.js';
 import { CONSUMER_CALLS } from '../api/consumer-calls.js';
 import type { Empty } from '../codec/plain.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
+import { ALL } from '../core/access/account.js';
 import type { BackupRestores } from '../core/backup-restore.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import { runningModel } from '../core/describe-model.js';
 import { RingfoldError } from '../core/errors.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { modelNames } from '../core/model-names.js';
 import { readableModel } from '../core/readable-model.js';
@@ -18,6 +20,7 @@ import {
   checkOrdinaryIndex,
   checkOrdinaryWrite,
 } from '../core/reserved-names.js';
+import type { Engine } from '../ports/engine.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
@@ -34,6 +37,7 @@ export interface Services {
   readonly model: Model;
   readonly builtInModel: Model;
   readonly startedAtMs: number;
+  readonly catalog: Pick<Engine['catalog'], 'featureLevel'>;
   readonly queries: CustomerQueries;
   readonly builds: Pick<BuildSurvey, 'cluster'>;
   readonly consumers: EventConsumers;
@@ -51,6 +55,7 @@ export function handlersOf({
   model,
   builtInModel,
   startedAtMs,
+  catalog,
   queries,
   builds,
   consumers,
@@ -67,6 +72,7 @@ export function handlersOf({
     ...features,
     getReadableModel: async ({ withOutline, withNames, withBuilds }) => ({
       ...readableModel(model, undefined),
+      ...(catalog.featureLevel >= FEATURE_LEVELS.anyAggregate && { otherAggregates: [ALL] }),
       ...(withOutline && { outline: runningModel(model, builtInModel, startedAtMs) }),
       ...(withNames && { names: modelNames(model, builtInModel) }),
       ...(withBuilds && { builds: await builds.cluster() }),

@@ -396,6 +396,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       model: parts.model,
       builtInModel,
       startedAtMs: clock.nowMs(),
+      catalog: engine.catalog,
       queries: this.queries,
       builds,
       consumers: this.consumers,

@@ -15,6 +15,7 @@ export const getReadableModelCodec = callCodec<ReadableModelRequest, ReadableMod
   plain(v1.GetReadableModelResponse, {
     masked: (isMasked) => isMasked || undefined,
     aggregates: each(AGGREGATE),
+    otherAggregates: (types) => (types.length > 0 ? types : undefined),
     outline: jsonText<ReadableModel['outline']>(),
     names: jsonText<ReadableModel['names']>(),
     builds: jsonText<ReadableModel['builds']>(),

@@ -1,3 +1,4 @@
+import { ALL } from '../../core/access/account.js';
 import { checkAggregateType, checkEventType } from '../../core/check-names.js';
 import type { SubscribedEvent, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -16,7 +17,7 @@ function subscribeRequestFromWire(message: ringfold.v1.SubscribeRequest): Subscr
   checkFilter(partitions, 'partitions', LIMITS.partitionCountMax);
   checkFilter(aggregateTypes, 'aggregate types', LIMITS.filterValuesMax);
   checkFilter(eventTypes, 'event types', LIMITS.filterValuesMax);
-  for (const aggregateType of aggregateTypes) checkAggregateType(aggregateType);
+  for (const aggregateType of aggregateTypes) if (aggregateType !== ALL) checkAggregateType(aggregateType);
   for (const eventType of eventTypes) checkEventType(eventType);
   const request = {
     start: startFromWire(message),

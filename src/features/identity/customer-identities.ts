@@ -1,6 +1,5 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { Model } from '../../core/model/model.js';
 import type { RemovalGuards } from '../../core/shop/guarded-write.js';
 import type { CustomerKind } from '../../core/shop/people.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
@@ -23,13 +22,11 @@ export interface CustomerIdentity extends IdentityState {
 export class CustomerIdentities {
   private readonly streams: ReservedStreams;
   readonly #readings: Readings;
-  private readonly model: Model;
   private readonly clock: Clock;
 
-  constructor(streams: ReservedStreams, readings: Readings, model: Model, clock: Clock) {
+  constructor(streams: ReservedStreams, readings: Readings, clock: Clock) {
     this.#readings = readings;
     this.streams = streams;
-    this.model = model;
     this.clock = clock;
   }
 
@@ -63,11 +60,10 @@ export class CustomerIdentities {
   /** Whether the customer has events or was identified. */
   async presence({ customerId, isIdentified }: CustomerIdentity, context: CallContext): Promise<Presence> {
     if (isIdentified) return 'found';
-    const [ofIdentity, ...others] = await this.#readings.glance(context, (reading) =>
-      Promise.all([identity, ...this.model.aggregates].map(({ type }) => reading.presence(customerId, type))),
+    const [ofIdentity, ofOthers] = await this.#readings.glance(context, (reading) =>
+      Promise.all([reading.presence(customerId, identity.type), reading.presenceInAny(customerId)]),
     );
-    if (others.includes('found')) return 'found';
-    return ofIdentity === 'removed' || others.includes('removed') ? 'removed' : 'not_found';
+    return ofOthers === 'not_found' && ofIdentity === 'removed' ? 'removed' : ofOthers;
   }
 
   /**

@@ -33,7 +33,7 @@ export function identityServices(
   const updates = new Updates(readings);
   const streams = new ReservedStreams(calls, random, (wanted, context) => readings.peek(wanted, context));
   const hiddenIds = new HiddenIds(streams, environment);
-  const identities = new CustomerIdentities(streams, readings, model, clock);
+  const identities = new CustomerIdentities(streams, readings, clock);
   const drops = new LimitDrops(environment.logger);
   const claims = new Claims(streams, hiddenIds, identities, random, drops);
   const links = new Links(streams, identities, clock, random);

@@ -83,9 +83,9 @@ export interface StoredPerson {
   /** The customer that was asked for comes first, then the nearest ones. */
   readonly walked: CustomerIdentity[];
   readonly person: LinkedCustomers;
-  /** Whether one of the customers has events or was identified. */
+  /** Whether one of the customers has events of any aggregate, or was identified. */
   readonly exists: boolean;
-  /** The first stream of the first customer that has events. A person without one is in no segment. */
+  /** The first stream of the first customer that has events of the model. A person without one is in no segment. */
   readonly firstStream: FirstStream | undefined;
 }
 
@@ -134,7 +134,12 @@ export function storedPerson(
     const person = new LinkedCustomers(walked, 'stored');
     const hasEvents = async (id: string, type: string) => (await part.presence(id, type)) === 'found';
     const firstStream = await firstStreamOf(services.model, person.customers, hasEvents);
-    return { walked, person, firstStream, exists: walked.length > 1 || start.isIdentified || !!firstStream };
+    const exists =
+      walked.length > 1 ||
+      start.isIdentified ||
+      firstStream !== undefined ||
+      (await part.presenceInAny(customerId)) === 'found';
+    return { walked, person, firstStream, exists };
   };
   return services.readings.run(context, (reading) => reading.derive(how, walk));
 }

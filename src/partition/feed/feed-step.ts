@@ -1,3 +1,4 @@
+import { ALL } from '../../core/access/account.js';
 import type {
   RecordedEvent,
   StreamRemoval,
@@ -30,7 +31,12 @@ export interface FeedFilter {
 
 /** Reserved aggregates pass only if the filter names them. */
 export function hasAggregate({ aggregateTypes }: FeedFilter, aggregateType: string): boolean {
-  return aggregateTypes.size === 0 ? !isReserved(aggregateType) : aggregateTypes.has(aggregateType);
+  return aggregateTypes.has(aggregateType) || (!isReserved(aggregateType) && isOpenEnded(aggregateTypes));
+}
+
+/** Whether every ordinary aggregate passes, even if it is not named. */
+export function isOpenEnded(aggregateTypes: ReadonlySet<string>): boolean {
+  return aggregateTypes.size === 0 || aggregateTypes.has(ALL);
 }
 
 /** The commit of an event in a step. */

@@ -29,7 +29,7 @@ import { lastRowKey } from '../read/stream-reader.js';
 import { addressOf, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import { expectCustomers, withRows } from '../rows/prefetch-rows.js';
 import { customersOfCommits } from './customers-of-commits.js';
-import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
+import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate, isOpenEnded } from './feed-step.js';
 import { nameSearch } from './name-search.js';
 import { isRemoval, type TailCommit, type TailEntry, type TailRemoval } from './packed-entries.js';
 import {
@@ -138,7 +138,9 @@ export class Feed {
     };
     this.filter = filter;
     this.mayNameEventType = nameSearch(filter.eventTypes);
-    this.mayNameAggregate = nameSearch(filter.aggregateTypes);
+    this.mayNameAggregate = isOpenEnded(filter.aggregateTypes)
+      ? () => true
+      : nameSearch(filter.aggregateTypes);
     this.beganAtIndex = scope.appliedIndex;
     this.position = startingAt(own, withRemovals);
     this.lastShown = this.position.scan?.last;
@@ -240,10 +242,9 @@ export class Feed {
 
   /** Whether all that is left in the tail belongs to aggregates outside the filter. */
   private get hasNothingInTail(): boolean {
-    const types = [...this.filter.aggregateTypes];
-    return (
-      types.length > 0 && types.every((type) => this.scope.tail.lastIndexOf(type) <= this.position.fromIndex)
-    );
+    const { aggregateTypes } = this.filter;
+    const isPassed = (type: string) => this.scope.tail.lastIndexOf(type) <= this.position.fromIndex;
+    return !isOpenEnded(aggregateTypes) && aggregateTypes.values().every(isPassed);
   }
 
   /**

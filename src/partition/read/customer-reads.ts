@@ -132,7 +132,7 @@ export class CustomerReads {
     hash: number,
     trace?: RequestTrace,
   ): AsyncIterable<ReadBatch> {
-    const { copy, newest } = this;
+    const { copy, newest, model } = this;
     const loading = this.#preload(hash, trace, (hold) => {
       const address = customerAddress('', request.customerId, hash);
       const head =
@@ -141,10 +141,11 @@ export class CustomerReads {
     });
     if (loading !== undefined) await loading;
     copy.checkServing();
-    this.model.aggregate(request.aggregateType);
+    if (!request.asStored) model.aggregate(request.aggregateType);
     yield* this.scan(request, hash, trace, async function* (address) {
       const head = headOf(await withRows(copy, () => copy.customer(address)), request.aggregateType);
-      if (head === undefined) return;
+      // Stored events need no model. Without any, an unknown aggregate is probably misspelt.
+      if (head === undefined) return void model.aggregate(request.aggregateType);
       for await (const { events, lastRevision } of readStream(copy, address, head, request))
         yield { events: request.asStored ? events : events.map(newest), lastRevision };
     });

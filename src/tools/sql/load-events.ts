@@ -224,14 +224,17 @@ export async function applyRemovals(work: Workspace): Promise<number> {
 type EventKey = [customerId: string, aggregate: string, revision: bigint];
 
 /** Reads redacted events again. Returns how many of them differed. */
-export async function applyRedactions(work: Workspace): Promise<number> {
+export async function applyRedactions(work: Workspace, model: ReadableModel): Promise<number> {
   await work.run(`
     ${markChangedSql('from redactions')};
     create or replace temp table redacted (
       customer_id VARCHAR, aggregate VARCHAR, revision VARCHAR, data VARCHAR, metadata VARCHAR)`);
-  const keys = 'select distinct customer_id, aggregate, revision from redactions';
+  const keys = `select distinct customer_id, aggregate, revision
+    from redactions semi join events using (customer_id, aggregate, revision)`;
   await mapInto<EventKey>(work, 'redacted', keys, async ([customerId, aggregate, revision]) => {
-    const event = await readFirst(work, customerId, aggregate, revision);
+    const asStored = !model.aggregates.some(({ type }) => type === aggregate);
+    const range = { fromRevision: revision, toRevision: revision };
+    const event = await readFirst(work, customerId, { aggregate, ...range, asStored });
     const content = event === undefined ? [null, null] : [jsonText(event.data), jsonText(event.metadata)];
     return [customerId, aggregate, String(revision), ...content];
   });
@@ -268,7 +271,7 @@ export async function applyRetention(work: Workspace, { aggregates }: ReadableMo
     'starts',
     due.join(' union all '),
     async ([customerId, aggregate]) => {
-      const first = await readFirst(work, customerId, aggregate, undefined);
+      const first = await readFirst(work, customerId, { aggregate });
       return [customerId, aggregate, String(first?.revision ?? 0)];
     },
   );
@@ -291,15 +294,9 @@ async function mapInto<Row extends unknown[]>(
       await work.insert(table, await Promise.all(rows.map(map)));
 }
 
-/** Reads the event of a revision, or the stream's first one. Undefined if it is gone. */
-async function readFirst(
-  work: Workspace,
-  customerId: string,
-  aggregate: string,
-  revision: bigint | undefined,
-) {
-  const options = { aggregate, fromRevision: revision, toRevision: revision, limit: 1 };
-  for await (const event of readExisting(work, customerId, options)) return event;
+/** Undefined if the event is gone. */
+async function readFirst(work: Workspace, customerId: string, options: ReadOptions) {
+  for await (const event of readExisting(work, customerId, { ...options, limit: 1 })) return event;
   return undefined;
 }
 

@@ -1,6 +1,7 @@
 import type { DuckDBAppender } from '@duckdb/node-api';
-import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
+import type { ReadableModel } from '../../core/readable-model.js';
 import { counted } from '../../lib/text/printable.js';
+import { quoted } from './parse-sql.js';
 import { appendText, jsonText, type Workspace } from './update-context.js';
 
 /** A page is looked up in several batches, so that the node folds one while this process stores another. */
@@ -11,8 +12,9 @@ const BATCH_STATES = 250;
  * @param hasFolded whether `FeedFolds` has filled `states`. Such a state is kept if `changed` lists its stream only
  * once. Its customer is then added to the temporary table `folded`.
  */
-export async function loadStates(work: Workspace, hasFolded: boolean): Promise<void> {
+export async function loadStates(work: Workspace, model: ReadableModel, hasFolded: boolean): Promise<void> {
   const { report } = work.source;
+  const isInModel = `aggregate in (${model.aggregates.map(({ type }) => quoted(type)).join(', ')})`;
   const outdated = hasFolded
     ? '(select customer_id, aggregate from changed group by customer_id, aggregate having count(*) > 1)'
     : 'changed';
@@ -21,7 +23,7 @@ export async function loadStates(work: Workspace, hasFolded: boolean): Promise<v
   if (hasFolded) await work.run('insert into folded select customer_id from states');
   // Look up streams in the feed's order, which is that of the nodes' keys, so neighbours read the same blocks.
   const streams = `select customer_id, aggregate from changed c anti join states using (customer_id, aggregate)
-    where aggregate <> '${IDENTITY_AGGREGATE}' group by all order by min(c.rowid)`;
+    where ${isInModel} group by all order by min(c.rowid)`;
   let count = 0;
   await work.append('states', async (states) => {
     for await (const page of work.pages<[string, string]>(streams)) {
@@ -41,6 +43,7 @@ export async function loadStates(work: Workspace, hasFolded: boolean): Promise<v
     }
   });
   await warnOfFailedFolds(work);
+  await addUnfoldedStreams(work, isInModel);
 }
 
 async function load(work: Workspace, states: DuckDBAppender, aggregate: string, ids: readonly string[]) {
@@ -77,5 +80,20 @@ async function warnOfFailedFolds(work: Workspace): Promise<void> {
   work.source.warn(
     `The fold fails for ${counted(Number(count), 'stream')}, such as '${aggregate}' of ${customerId}. ` +
       'Such a state is NULL, and `ringfold get` shows why.',
+  );
+}
+
+/** Gives each stream of an aggregate that the model lacks a NULL state, so that a count of the streams stays right. */
+async function addUnfoldedStreams(work: Workspace, isInModel: string): Promise<void> {
+  // Every update has deleted these rows, because it takes NULL states as changed.
+  await work.run(`insert into states select distinct customer_id, aggregate, null, null from events
+    where not ${isInModel}`);
+  const lacking = await work.rows<[string]>(
+    `select distinct aggregate from states where not ${isInModel} order by all`,
+  );
+  if (lacking.length === 0) return;
+  work.source.warn(
+    `The node's model lacks ${lacking.map(([type]) => `'${type}'`).join(', ')}, so these states are NULL. ` +
+      'To fold them, start the nodes with the right --model.',
   );
 }

@@ -150,8 +150,8 @@ export class LocalCopy {
   }
 }
 
-function shapeOf({ aggregates }: ReadableModel): string {
-  return fingerprintOf(DERIVATION_VERSION, createTablesSql(), aggregates);
+function shapeOf({ aggregates, otherAggregates = [] }: ReadableModel): string {
+  return fingerprintOf(DERIVATION_VERSION, createTablesSql(), aggregates, otherAggregates);
 }
 
 function storeSql(position: Position): string {

@@ -120,7 +120,7 @@ export const TABLES = {
       CUSTOMER_ID,
       ['aggregate', 'VARCHAR', ''],
       ['revision', 'BIGINT', 'of the last event'],
-      ['state', 'JSON', 'NULL if the fold fails'],
+      ['state', 'JSON', 'NULL if the fold fails, or the model lacks the aggregate'],
     ],
   },
 } as const satisfies Record<string, Table>;

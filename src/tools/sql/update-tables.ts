@@ -74,12 +74,12 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
     filter,
     folds ? { withOrders, withEvents } : undefined,
   );
-  let erased = notices === 0 ? 0 : (await applyRemovals(work)) + (await applyRedactions(work));
+  let erased = notices === 0 ? 0 : (await applyRemovals(work)) + (await applyRedactions(work, model));
   if (update.checkpoint !== undefined) erased += await applyRetention(work, model);
   if (!folds && filter.eventTypes !== undefined && isWanted('customers')) await listCustomers(work);
 
   if (await hasChanges(work)) {
-    if (isWanted('states', 'customers')) await loadStates(work, folds);
+    if (isWanted('states', 'customers')) await loadStates(work, model, folds);
     if (isWanted('customers', ...SALES_TABLES) && readsCustomers(model)) {
       await loadPersons(work, model);
       if (folds && !withEvents) await readOmitted(work);
@@ -133,8 +133,9 @@ export function readsCustomers({ aggregates }: ReadableModel): boolean {
 function filterOf({ model, tables, checkpoint }: Update): SubscribeOptions {
   const from = checkpoint === undefined ? 'beginning' : { checkpoint };
   const links = readsCustomers(model) ? [IDENTITY_AGGREGATE] : [];
+  const others = model.otherAggregates ?? [];
   if (tables.includes('events') || tables.includes('states'))
-    return { from, aggregates: [...model.aggregates.map(({ type }) => type), ...links] };
+    return { from, aggregates: [...model.aggregates.map(({ type }) => type), ...others, ...links] };
   const sales = tables.some((name) => SALES_TABLES.includes(name)) ? SALE_EVENTS : [];
   const withdrawals = tables.includes('customers') ? ['consent-withdrawn'] : [];
   return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...withdrawals, ...LINK_EVENTS] };

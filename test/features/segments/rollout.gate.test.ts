@@ -93,7 +93,11 @@ it('every node answers while the nodes lose an aggregate one by one', async () =
       for (const customerId of IDS)
         expect(
           await cluster.patiently(async () => member.node.store.getPersonSegments({ customerId }, anyCall)),
-        ).toMatchObject(member === changed ? { names: [], staleSegments: ['high'] } : { names: ['high'] });
+        ).toMatchObject(
+          cluster.nodes.indexOf(member) <= cluster.nodes.indexOf(changed)
+            ? { names: [], staleSegments: ['high'] }
+            : { names: ['high'] },
+        );
   }
 });
 

@@ -208,7 +208,7 @@ describe('a consumer after a restore', () => {
     const words = [await source.backUp(), '--until', until.toISOString()] as const;
     const { exitCode, stderr } = await target.run(['restore', ...words]);
     expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/turn back.*\(mail\)/s)]);
-    expect(await target.client.get('ida')).toBeUndefined();
+    expect(await target.client.get('ida')).toMatchObject({ status: 'not_found' });
     await target.restore(...words, '--accept-consumer-gaps');
     for (const customerId of ['ida', 'jon']) await target.client.append(customerId, tagged('new'));
     expect(await worker(target.client).finish(2)).toEqual(['ida new', 'jon new kept']);

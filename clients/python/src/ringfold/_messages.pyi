@@ -46,7 +46,8 @@ class GetReadableModelResponse(_Message):
     outline: str
     names: str
     builds: str
-    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ..., builds: str | None = ...) -> None: ...
+    other_aggregates: Sequence[str]
+    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ..., builds: str | None = ..., other_aggregates: Sequence[str] | None = ...) -> None: ...
 
 class ReadableAggregate(_Message):
     type: str

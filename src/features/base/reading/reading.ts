@@ -18,6 +18,7 @@ import type {
   RecordedEvent,
 } from '../../../core/customer-store.js';
 import type { Model } from '../../../core/model/model.js';
+import { isReserved } from '../../../core/reserved-names.js';
 import { andThen, areReady } from '../../../lib/async/reply.js';
 import { InnerContext } from '../reserved-streams.js';
 import type { Pin } from './observed-heads.js';
@@ -116,6 +117,18 @@ export class Reading extends InnerContext {
   async presence(customerId: string, aggregateType: string): Promise<Presence> {
     const { head } = await this.#use(customerId, { aggregateType }, true);
     return head === undefined ? 'not_found' : hasEvents(head) ? 'found' : 'removed';
+  }
+
+  /** Like `presence`, over all the customer's ordinary streams, also those of aggregates that the model lacks. */
+  async presenceInAny(customerId: string): Promise<Presence> {
+    const [unit] = this.#pinAll([{ customerId }]);
+    if (unit!.pinned === undefined) await unit!.pinning;
+    const types = new Set([
+      ...this.#attempt.model.aggregates.map(({ type }) => type),
+      ...unit!.pinned!.heads.map(({ aggregateType }) => aggregateType).filter((type) => !isReserved(type)),
+    ]);
+    const all = await Promise.all(Array.from(types, (type) => this.presence(customerId, type)));
+    return all.includes('found') ? 'found' : all.includes('removed') ? 'removed' : 'not_found';
   }
 
   /** Like `heads`, but the result need not be of the reading's moment, so a pinned customer is not asked again. */
