@@ -1,6 +1,6 @@
 /**
  * A store below the previous level is raised only while no older node runs. The previous release stands in for all older
- * ones, because it stays at the level of the store that it opens.
+ * ones, because it raises an old store only to the level below its own.
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,8 +17,11 @@ import { patiently, waitUntil } from '../support/wait-until.js';
 import { modelFilesOf } from './freezing/shop.js';
 import { frozenDatabase, frozenDirectory } from './frozen-stores.js';
 
-const OLD_LEVEL = 10;
-const REFUSAL = new RegExp(`runs an older release at feature level ${OLD_LEVEL}[^]*stop all nodes`);
+const FROZEN_LEVEL = 10;
+const OLD_LEVEL = PREVIOUS_LEVEL - 1;
+/** The record follows the release's own raise a moment after its start. */
+const RECORDED_LEVEL = `(${FROZEN_LEVEL}|${OLD_LEVEL})`;
+const REFUSAL = new RegExp(`runs an older release at feature level ${RECORDED_LEVEL}[^]*stop all nodes`);
 
 const release = await Release.build();
 const postgres = installedPostgres();
@@ -44,10 +47,10 @@ async function expectRaised({ address, controlAddress }: NodeProcess, tags: stri
 
 describe.runIf(release)('a new node beside older ones', () => {
   it('refuses to start or to join, gives them no link, and survives a kill during the raise', async () => {
-    const { dataDirOf } = await frozenDirectory('cluster', OLD_LEVEL);
+    const { dataDirOf } = await frozenDirectory('cluster', FROZEN_LEVEL);
     const formatOf = async (number: number) =>
       JSON.parse(await readFile(join(dataDirOf(number), 'ringfold.json'), 'utf8')).format;
-    const models = modelFilesOf(OLD_LEVEL).flatMap((file) => ['--model', file]);
+    const models = modelFilesOf(FROZEN_LEVEL).flatMap((file) => ['--model', file]);
     const nodes: NodeProcess[] = [];
     const start = async (number: number, build: 'released' | 'new') => {
       const seeds = nodes.flatMap((node, at) => (at === number ? [] : ['--join', node.gossipAddress]));
@@ -83,7 +86,9 @@ describe.runIf(release)('a new node beside older ones', () => {
     await kill(0, 1, 2);
     await start(0, 'new');
     expect(await formatOf(0)).toBe(PREVIOUS_LEVEL);
-    await expect.poll(nodes[0]!.log).toContain(`raising the store from feature level ${OLD_LEVEL}`);
+    await expect
+      .poll(nodes[0]!.log)
+      .toMatch(new RegExp(`raising the store from feature level ${RECORDED_LEVEL}`));
     await startAll([1, 2], 'released');
     await tagWithRelease(nodes[1]!, 'apart');
     for (const node of nodes)
@@ -103,7 +108,7 @@ describe.runIf(release)('a new node beside older ones', () => {
   it.runIf(postgres)('refuses to start on PostgreSQL until they are stopped or killed', async () => {
     const server = await PostgresServer.start(postgres!);
     onTestFinished(() => server.stop());
-    const args = ['--postgres', (await frozenDatabase('unindexed', OLD_LEVEL, server.url)).url];
+    const args = ['--postgres', (await frozenDatabase('unindexed', FROZEN_LEVEL, server.url)).url];
     const older = await startRingfold('', { args, wrapper: release!.wrapper });
     await tagWithRelease(older, 'before');
     await expect(startRingfold('', { args })).rejects.toThrow(REFUSAL);

@@ -68,12 +68,12 @@ describe.runIf(release)('the previous release:', () => {
 
   it('its examples run', async () => {
     const project = await newProject();
-    for (const name of ['shop', 'subscriptions'])
+    for (const name of ['shop', 'billing'])
       cpSync(join(release!.root, 'examples', name), join(project, name), { recursive: true });
     const tests = await finished(spawn(process.execPath, ['--test'], { cwd: join(project, 'shop') }));
     expect(tests.exitCode, tests.stdout).toBe(0);
 
-    const models = ['shop/stamp-card.js', 'shop/my-customer.ts', 'subscriptions/subscriptions.js'];
+    const models = ['shop/stamp-card.js', 'shop/my-customer.ts', 'billing/model.ts'];
     const args = models.flatMap((file) => ['--model', join(project, file)]);
     const { address } = await startRingfold(await temporaryDirectory(), { args });
     await succeed(['import', join(project, 'shop/orders.csv'), '--address', address]);

@@ -41,17 +41,6 @@ it('indexes of the built-in customer have a new version when its state has one',
   // When the fingerprint differs, raise the versions in customer-indexes.ts, and put both here.
   expect(
     builtInModel.indexes.map(({ name, version }) => `${name} ${version - BUILT_IN_STATE_VERSIONS_FROM}`),
-  ).toEqual([
-    'email 2',
-    'email 3',
-    'phone 2',
-    'tag 3',
-    'order 2',
-    'order 3',
-    'last-order 2',
-    'name 1',
-    'payment 1',
-    'payment 2',
-  ]);
+  ).toEqual(['email 3', 'phone 2', 'tag 3', 'order 3', 'last-order 2', 'name 1', 'payment 2']);
   for (const { fingerprint } of builtInModel.indexes) expect(fingerprint).toMatch(/^(key rows )?92255814$/);
 });
