@@ -83,7 +83,7 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   FOLD_FAILED: {
     region: 'refused',
     meaning:
-      "The model failed on the event at `details.revision`, the state exceeds its [size limit](limits.md), a projection's `merge` failed, or [a view has stopped](models.md#when-a-view-fails).",
+      "The model failed on the event at `details.revision`, the state exceeds its [size limit](limits.md), a projection's `merge` failed, or [a view has stopped or left a customer out](models.md#when-a-view-fails).",
     remedy: '[Correct the fold or the event](../guides/mend-a-stream.md). The events are intact.',
   },
   MODEL_OUTDATED: {

@@ -71,7 +71,8 @@ export function hintOf(
   if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
   if (code === 'REVISION_CONFLICT' && (command === 'values' || /`ringfold person`|--alone/.test(message)))
     return '';
-  if (details.hasStopped !== undefined) return 'see docs/reference/models.md#when-a-view-fails';
+  if (details.hasStopped !== undefined || (code === 'FOLD_FAILED' && details.index !== undefined))
+    return 'see docs/reference/models.md#when-a-view-fails';
   // The usual hints ask for another --model, which would not help here.
   if (code === 'MODEL_OUTDATED' && details.segment !== undefined) return '';
   if (message.includes('--previous-model'))

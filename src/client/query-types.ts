@@ -89,6 +89,7 @@ export interface CustomerQueries {
    * appends.
    * @param index its definition, or its name
    * @param keys one key, or a range
+   * @throws FOLD_FAILED if an index of your model has left out a customer
    */
   find<State = CustomerState>(
     index: BuiltInIndexName,

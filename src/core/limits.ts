@@ -89,14 +89,14 @@ export const LIMITS = {
   filterValuesMax: 256,
   /**
    * @limit common Size of a key in an index or projection. An index leaves the customer out, a projection stops, and
-   * `ringfold status` reports it. A text key takes 2 bytes more than in UTF-8.
+   * their reads fail. A text key takes 2 bytes more than in UTF-8.
    */
   keyBytesMax: 512,
-  /** @limit common Keys per customer in an index. The customer is left out, the index's totals fail, and `ringfold status` reports it. */
+  /** @limit common Keys per customer in an index. The customer is left out, and the index's reads fail. */
   keysPerCustomerMax: 256,
   /**
-   * @limit common Keys per customer in your index with `eventKeys`. The oldest keys stop
-   * finding the customer, and `ringfold status` reports it.
+   * @limit common Keys per customer in your index with `eventKeys`. The customer is left out, and the index's
+   * reads fail.
    */
   eventKeysPerCustomerMax: 1000,
   /**

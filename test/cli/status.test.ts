@@ -294,7 +294,7 @@ describe('a cluster that is degraded', () => {
     const { stdout } = await run(['status'], { adminAt: members.at });
     expect(stdout.split('\n').filter((line) => line.startsWith('warning: '))).toEqual([
       "warning: index 'city' version 2 was changed, but its version was not. Raise it, so that everything is counted again",
-      "warning: index 'sku' version 1 left out 7 events or customers. One failure: why",
+      "warning: index 'sku' version 1 left out 7 events or customers, so its reads fail. One failure: why",
       `warning: index 'login' version 1 is unique, but customers share 2 keys, such as "ana"`,
     ]);
   });

@@ -253,7 +253,8 @@ describe('an index that throws', () => {
     await charge('ada', 5, '1');
     await charge('bob', -5, 'none');
     for (const reason of ['no tax', 'rehearse']) {
-      expect([await found('cents'), await found('tax', true)]).toEqual([['ada 5'], ['ada 1']]);
+      await expect(found('cents')).rejects.toThrow("left out customer 'bob'");
+      await expect(found('tax', true)).rejects.toThrow("left out customer 'bob'");
       const lastFailure = expect.stringMatching(new RegExp(`'bob'.*${reason}`));
       for (const name of ['cents', 'tax'])
         expect(await statusOf(name)).toMatchObject({ failures: 1, lastFailure });
@@ -278,7 +279,7 @@ describe('an index that throws', () => {
     });
     await start([quoting]);
     await node.store.append(anAppend('ada', [anEvent('chosen', { plan: 'secret' })], USAGE), anyCall);
-    await found('quoting');
+    await expect(found('quoting')).rejects.toThrow('secret');
     expect((await statusOf('quoting'))?.lastFailure).toContain('secret');
     const replacement = utf8Bytes('"x"');
     await node.store.redact(
@@ -289,6 +290,7 @@ describe('an index that throws', () => {
       failures: 1,
       lastFailure: expect.not.stringContaining('secret'),
     });
+    await expect(found('quoting')).rejects.toMatchObject({ message: expect.not.stringContaining('secret') });
   });
 
   it('is reported as slow if it takes long to fail', async () => {
@@ -303,7 +305,7 @@ describe('an index that throws', () => {
       cpuMs: () => busyMs,
     });
     await charge('ada', 5);
-    await found('late');
+    await expect(found('late')).rejects.toThrow('too late');
     expect((await statusOf('late'))?.slowestMs).toBeGreaterThan(0);
   });
 });

@@ -3,7 +3,6 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { LIMITS } from '../../src/core/limits.js';
 import { isBuiltInViewVersion } from '../../src/core/model/built-in-versions.js';
 import {
   createModel,
@@ -22,7 +21,7 @@ import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { drain } from '../support/rows.js';
-import { anAppend, anEvent, anOrder, aRemove } from '../support/store-requests.js';
+import { anAppend, anEvent, aRemove } from '../support/store-requests.js';
 import { storageOn } from '../support/test-storage.js';
 import { WAIT_MS_MAX } from '../support/wait-until.js';
 import { newDatabase, onEmbeddedEngine, openNode } from './engine.js';
@@ -173,33 +172,6 @@ describe('an index', () => {
     expect(await find('by-email')).toEqual(['ada', 'bob']);
   });
 
-  it('finds customers by what events say, and reports that it forgets the oldest of very many', async () => {
-    const byOrder = defineIndex({
-      name: 'order',
-      version: 1,
-      of: customer,
-      eventKeys: (event) => (event.type === 'order-placed' ? [event.data.orderId] : []),
-    });
-    node = await openNode({ database, model: createModel([customer], [byOrder]) });
-    const count = LIMITS.eventKeysPerCustomerMax + 5;
-    const orders = Array.from({ length: count }, (_, number) => anOrder(`o${number}`));
-    for (let at = 0; at < count; at += 500)
-      await node.store.append(anAppend('ada', orders.slice(at, at + 500)), anyCall);
-    const findOrder = (id: string) => find('order', { keys: { equals: id } });
-    expect(await findOrder(`o${count - 1}`)).toEqual(['ada']);
-    expect(await findOrder('o5')).toEqual(['ada']);
-    expect(await findOrder('o4')).toEqual([]);
-    const { derived } = await node.admin.describeNode(anyCall);
-    expect(derived.find(({ name }) => name === 'order')).toMatchObject({
-      failures: 5,
-      lastFailure: expect.stringContaining('oldest'),
-    });
-    await node.store.append(anAppend('bob', [anOrder('o5')]), anyCall);
-    expect((await findOrder('o5')).sort()).toEqual(['ada', 'bob']);
-    await node.store.remove(aRemove('ada'), anyCall);
-    expect(await findOrder('o5')).toEqual(['bob']);
-  });
-
   it('goes on with the version that a page is of, while the next one is built', async () => {
     await open();
     await register('ada', 'ada@example.com');
@@ -324,14 +296,18 @@ it('a customer for whom a fold or a definition fails is left out of an index, an
   await set('bob', 2);
   expect(await find('by-value')).toEqual(['ada', 'bob']);
   await set('bob', -1);
-  expect(await find('by-value')).toEqual(['ada']);
+  await expect(find('by-value')).rejects.toMatchObject({
+    code: 'FOLD_FAILED',
+    details: { customerId: 'bob' },
+  });
   await set('ada', 13);
   await set('cid', 3);
-  expect(await find('by-value')).toEqual(['cid']);
+  await expect(find('by-value')).rejects.toMatchObject({ code: 'FOLD_FAILED' });
   await expect(
     onceBuilt(() => node.queries.readProjection({ ...all, projection: 'seen-after' }, anyCall)),
   ).rejects.toMatchObject({ code: 'FOLD_FAILED', details: { customerId: 'bob', revision: 1 } });
-  expect(await ownStatus()).toMatchObject([
+  // A search fails with its first partition, before the others have caught up.
+  await expect.poll(ownStatus).toMatchObject([
     { name: 'by-value', failures: 2, countedPercent: 100, isChanged: false },
     { name: 'seen-after', failures: 0, stoppedBy: expect.stringContaining("'bob'"), isChanged: false },
   ]);

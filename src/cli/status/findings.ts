@@ -1,4 +1,5 @@
 import { successionAdvice } from '../../core/backup-admin.js';
+import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { PORT_PROTECTIONS, unprotectedText } from '../../core/port-protection.js';
 import { shortId } from '../../core/short-id.js';
 import { keyOfView, viewsText } from '../../core/view-builds.js';
@@ -226,7 +227,7 @@ function derived({ members }: ClusterStatus): Finding[] {
     if (failures > 0)
       add(
         'derived_failing',
-        `left out ${failures === 1 ? 'an event or a customer' : `${failures} events or customers`}. One failure: ${printable(lastFailure)}`,
+        `left out ${failures === 1 ? 'an event or a customer' : `${failures} events or customers`}, so its ${isBuiltInViewVersion(parts[0]!.version) ? 'totals' : 'reads'} fail. One failure: ${printable(lastFailure)}`,
       );
     if (parts.some((part) => part.isChanged))
       add(

@@ -41,7 +41,7 @@ interface AmountsOfState<Of extends Aggregate> {
 interface KeysOfEvents<Of extends Aggregate> {
   /**
    * Like `keys`, for values that the state does not hold, such as the ids of all orders. The keys of each event are
-   * added to the customer's earlier keys. The latest 1,000 are kept.
+   * added to the customer's earlier keys. While a customer has more than 1,000, the index's reads fail.
    */
   eventKeys: (event: StoredEventOf<Of> & FoldedEvent) => readonly (Key | undefined)[];
   keys?: never;

@@ -15,7 +15,7 @@ import { type Redaction, redactedEvent } from '../../core/redaction.js';
 import { type CheckpointRecord, hasKeyRows } from '../../core/stream/checkpoints.js';
 import type { RedactEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
-import { latin1Text, parseJsonBytes } from '../../lib/binary/bytes.js';
+import { areShortBytesEqual, latin1Text, parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { PartitionScope } from '../partition-scope.js';
 import { readStream } from '../read/stream-reader.js';
 import { inNewestVersion, stateBefore } from '../retention/truncated-states.js';
@@ -109,9 +109,7 @@ async function keysUnder(
     const { state } = after.hasFailed && !index.needsExtension ? (builtIn ?? after) : after;
     if (old === undefined || next === undefined) return keysOrMark(() => index.keysOf(state(), customerId));
     const row = scope.get(scope.keys.ofCheckpoint('customerKeys', checkpoint, customerPart(customerId)));
-    const isOfTruncated = (key: Uint8Array) => !old.has(latin1Text(key)) && !next.has(latin1Text(key));
-    const kept = row === undefined ? [] : decodeCustomerKeys(row).filter(isOfTruncated);
-    return [...kept, ...next.values()].slice(-LIMITS.eventKeysPerCustomerMax);
+    return eventKeysAfter(row === undefined ? [] : decodeCustomerKeys(row), old, next, cut !== undefined);
   };
   return await withRows(scope, () =>
     indexes.map((index) => {
@@ -122,6 +120,24 @@ async function keysUnder(
       return { checkpoint, keys: keysOnlyIn(next, old), deletedKeys: keysOnlyIn(old, next) };
     }),
   );
+}
+
+/** Returns a customer's list after a redaction, from the keys that its remaining events gave before it and give now. */
+function eventKeysAfter(
+  stored: readonly Uint8Array[],
+  old: ReadonlyMap<string, Uint8Array>,
+  next: ReadonlyMap<string, Uint8Array>,
+  isTruncated: boolean,
+): Uint8Array[] {
+  const countMax = LIMITS.eventKeysPerCustomerMax;
+  const isOfTruncated = (key: Uint8Array) => !old.has(latin1Text(key)) && !next.has(latin1Text(key));
+  const isMark = (key: Uint8Array) => areShortBytesEqual(key, LEFT_OUT_KEY);
+  const keys = [...stored.filter((key) => isOfTruncated(key) && !isMark(key)), ...next.values()];
+  // Keys that a list had no room for cannot be found again once their events are truncated.
+  const mayBeFull = stored.length > countMax - LIMITS.keysPerCustomerMax;
+  const staysMarked = isTruncated && stored.some((key) => isMark(key) && (mayBeFull || isOfTruncated(key)));
+  if (keys.length <= countMax && !staysMarked) return keys;
+  return [...keys.filter((key) => !isMark(key)), LEFT_OUT_KEY].slice(-countMax);
 }
 
 /** Key rows depend on their own event alone, so they stay if the redacted event gives the same keys as before. */

@@ -1,5 +1,7 @@
 import { decodeCustomerKeys } from '../../codec/derived-rows.js';
+import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
+import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { encodeIndexKey } from '../../core/model/index-keys.js';
 import { encodeKey, LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import type { Index, ProjectedEvent } from '../../core/model/view-types.js';
@@ -80,22 +82,26 @@ export class EventKeys {
   private readonly held = new Map<string, Set<string>>();
   private readonly stored = new Map<string, readonly Uint8Array[]>();
   private readonly keysRowOf: (who: Uint8Array) => Uint8Array | undefined;
-  private readonly onFull: () => void;
   sizeBytes = 0;
   keyCount = 0;
 
-  /** @param onFull is called for each event whose keys displace older ones */
-  constructor(definition: Index, keysRowOf: (who: Uint8Array) => Uint8Array | undefined, onFull: () => void) {
+  constructor(definition: Index, keysRowOf: (who: Uint8Array) => Uint8Array | undefined) {
     this.definition = definition;
     this.keysRowOf = keysRowOf;
-    this.onFull = onFull;
   }
 
+  /**
+   * A full list takes no further keys, because they would displace the mark of a left-out customer in the end. Only a
+   * built-in index takes them, since its searches go on.
+   * @throws FOLD_FAILED if the author's function fails, or the customer's list is full
+   */
   count(event: ProjectedEvent): void {
     const keys = this.definition.keysOfEvent!(event).map(encodeKey);
     if (keys.length === 0) return;
-    if (mayFillIndex(this.definition, event)) this.checkRoom(event.customerId, keys);
-    this.#add(event.customerId, keys);
+    const { customerId } = event;
+    const isFull = mayFillIndex(this.definition, event) && !this.#hasRoom(customerId, keys);
+    if (!isFull || isBuiltInViewVersion(this.definition.version)) this.#add(customerId, keys);
+    if (isFull) throw tooManyKeys(customerId);
   }
 
   /** Adds the mark of a left-out customer in place of an event's keys. */
@@ -107,23 +113,25 @@ export class EventKeys {
     const known = this.added.get(customerId) ?? [];
     const isNew = (key: Uint8Array) => !known.some((one) => areShortBytesEqual(one, key));
     this.added.set(customerId, [...known, ...keys.filter(isNew)]);
+    for (const key of keys) this.held.get(customerId)?.add(latin1Text(key));
     this.sizeBytes += sizeOf(customerId, keys);
     this.keyCount += keys.length;
   }
 
-  private checkRoom(customerId: string, keys: readonly Uint8Array[]): void {
+  /** Whether the customer's list can take these keys without losing its oldest ones. */
+  #hasRoom(customerId: string, keys: readonly Uint8Array[]): boolean {
     if (!this.stored.has(customerId)) {
       const row = this.keysRowOf(customerPart(customerId));
       this.stored.set(customerId, row === undefined ? [] : decodeCustomerKeys(row));
     }
     const [stored, added] = [this.stored.get(customerId)!, this.added.get(customerId) ?? []];
-    const mayOverfill = stored.length + added.length + keys.length > LIMITS.eventKeysPerCustomerMax;
-    if (!mayOverfill && !this.held.has(customerId)) return;
-    const held = this.held.get(customerId) ?? new Set([...stored, ...added].map(latin1Text));
-    this.held.set(customerId, held);
-    const countBefore = held.size;
-    for (const key of keys) held.add(latin1Text(key));
-    if (held.size > Math.max(countBefore, LIMITS.eventKeysPerCustomerMax)) this.onFull();
+    if (stored.length + added.length + keys.length <= LIMITS.eventKeysPerCustomerMax) return true;
+    const held = this.held.getOrInsertComputed(
+      customerId,
+      () => new Set([...stored, ...added].map(latin1Text)),
+    );
+    const newCount = new Set(keys.map(latin1Text)).difference(held).size;
+    return newCount === 0 || held.size + newCount <= LIMITS.eventKeysPerCustomerMax;
   }
 
   changes(): { customers: CustomerKeysChange[] } {
@@ -134,6 +142,13 @@ export class EventKeys {
 /** Whether the stream is long enough to have more keys than the index keeps. Key rows have no such limit. */
 export function mayFillIndex(index: Index, { revision }: { readonly revision: number }): boolean {
   return !hasKeyRows(index) && (revision + 1) * LIMITS.keysPerCustomerMax > LIMITS.eventKeysPerCustomerMax;
+}
+
+function tooManyKeys(customerId: string): RingfoldError {
+  const reason = `more than ${LIMITS.eventKeysPerCustomerMax} keys`;
+  return new RingfoldError('FOLD_FAILED', `the events of customer '${customerId}' give ${reason}`, {
+    details: { customerId },
+  });
 }
 
 function sizeOf(customerId: string, keys: readonly Uint8Array[]): number {

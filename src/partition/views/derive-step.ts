@@ -114,8 +114,7 @@ export class DeriveStep {
               );
         this.counters.push({ definition, counter });
       } else if (definition.keysOfEvent !== undefined) {
-        const onFull = () => environment.viewProblems.recordDroppedKeys(this.listed(definition));
-        const counter = new EventKeys(this.guarded(definition), keysRowOf, onFull);
+        const counter = new EventKeys(this.guarded(definition), keysRowOf);
         this.counters.push({ definition, counter });
       } else {
         this.indexes.push(new StateKeys(definition, keysRowOf));

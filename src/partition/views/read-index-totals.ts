@@ -13,8 +13,7 @@ import { areShortBytesEqual, NO_BYTES } from '../../lib/binary/bytes.js';
 import type { PartitionScope } from '../partition-scope.js';
 import { parseDerivedKey } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { collect, countIn, livePostings, mayHaveRemoved, rangeOf, readLeftOut, rowsOf } from './read-keys.js';
-import type { ViewProblems } from './view-problems.js';
+import { collect, countIn, livePostings, mayHaveRemoved, rangeOf, rowsOf } from './read-keys.js';
 
 /** Postings that one read returns. The next read skips the remaining customers of the last key. */
 const POSTINGS_PER_READ = 64;
@@ -26,17 +25,15 @@ type Counted = readonly [key: Uint8Array, total: Sum];
 /**
  * The partition must have no rows of customers that a split has moved away.
  * @param query with `equals` if it names exactly one stored key
- * @throws FOLD_FAILED if the totals would lack a customer
+ * @throws FOLD_FAILED if the totals would lack truncated events
  */
 export async function readIndexTotals(
   scope: PartitionScope,
-  { index, record, problems }: { index: Index; record: CheckpointRecord; problems: ViewProblems },
+  index: Index,
+  record: CheckpointRecord,
   query: KeyQuery & { readonly equals: Uint8Array | undefined },
 ): Promise<KeyPage> {
   if (isPartial(record) && needsAllEvents(index)) throw lacksEvents(index);
-  const leftOut = await readLeftOut(scope, record);
-  if (leftOut !== undefined)
-    throw incomplete(index, leftOut.customerId, problems.of(index, [leftOut]).lastFailure);
   const { number } = record;
   if (mayHaveRemoved(scope, record)) {
     const ones = async function* (): AsyncIterable<Counted> {
@@ -103,15 +100,6 @@ function rowOf(scope: PartitionScope, kind: 'posting' | 'sum', checkpoint: numbe
 
 function withoutSum(customers: number): Sum {
   return { customers, sum: 0n };
-}
-
-function incomplete({ name, version }: Index, customerId: string, cause: string): RingfoldError {
-  return new RingfoldError(
-    'FOLD_FAILED',
-    `index '${name}' version ${version} has left out a customer, so its totals would be wrong. Correct the customer's ` +
-      `state, or correct the model and raise the index's version. The cause: ${cause}`,
-    { details: { index: name, version, customerId } },
-  );
 }
 
 function lacksEvents({ name, version }: Index): RingfoldError {

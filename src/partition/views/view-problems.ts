@@ -1,5 +1,5 @@
 import type { DerivedStatus } from '../../core/cluster-admin.js';
-import { RingfoldError } from '../../core/errors.js';
+import type { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
 import type { Index, Projection } from '../../core/model/view-types.js';
@@ -46,8 +46,7 @@ export class ViewProblems {
       ...known,
       failures: leftOut.reduce((sum, { count }) => sum + count, known.failures),
       lastFailure:
-        reasons.find((reason) => reason !== undefined) ??
-        `the model has failed for customer '${leftOut[0]!.customerId}', and \`ringfold rehearse\` says why`,
+        reasons.find((reason) => reason !== undefined) ?? unknownReason(view, leftOut[0]!.customerId),
     };
   }
 
@@ -79,12 +78,6 @@ export class ViewProblems {
     if (this.#stopped.has(view)) return;
     this.#stopped.add(view);
     this.warn(view, 'has stopped, so its reads fail. `ringfold status` has the details');
-  }
-
-  /** An event's keys have displaced a customer's oldest ones. */
-  recordDroppedKeys(index: View): void {
-    const message = `a customer has more than ${LIMITS.eventKeysPerCustomerMax} keys, so its oldest ones no longer find it`;
-    this.recordFailure(index, new RingfoldError('RESOURCE_EXHAUSTED', message));
   }
 
   /** This is only logged, because most builds from a long history merge runs, and their totals are rarely affected. */
@@ -121,4 +114,13 @@ export class ViewProblems {
   private warn({ kind, name, version }: View, problem: string): void {
     this.logger.warn({ [kind]: name, version }, `${kind} '${name}' ${problem}`);
   }
+}
+
+/** The rows keep only the mark of a left-out customer, so a restart loses the reason. */
+function unknownReason(view: View, customerId: string): string {
+  const failed = `the model has failed for customer '${customerId}', and \`ringfold rehearse\` says why`;
+  const mayBeFull = view.kind === 'index' && view.keysOfEvent !== undefined;
+  return mayBeFull
+    ? `${failed}; or the customer has more than ${LIMITS.eventKeysPerCustomerMax} keys`
+    : failed;
 }

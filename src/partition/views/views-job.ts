@@ -24,6 +24,7 @@ import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
+import { checkWhole, findIfWhole, isSearchable } from './left-out.js';
 import type { IsConsumed } from './moved-sweep.js';
 import { readIndexTotals } from './read-index-totals.js';
 import { findOne, type LeftOut, listCustomers, readLeftOut, readPostings, readTotals } from './read-keys.js';
@@ -99,7 +100,7 @@ export class ViewsJob implements Job {
   /**
    * A page as of some moment after the call. One key of an index is found synchronously if nothing has to be waited
    * for, because a query asks every partition of the node.
-   * @throws NOT_OWNER, MODEL_OUTDATED; UNAVAILABLE also while the view is being built
+   * @throws NOT_OWNER, MODEL_OUTDATED, FOLD_FAILED; UNAVAILABLE also while the view is being built
    */
   read(query: ViewQuery, context: CallContext): KeyPage | Promise<KeyPage> {
     const scope = new PartitionScope(this.copy);
@@ -109,7 +110,7 @@ export class ViewsJob implements Job {
       const oneKey = definition?.kind === 'index' && after === undefined && !isTotals ? equals : undefined;
       const record =
         oneKey && typeof index === 'number' ? this.deriver.counted(definition!, index) : undefined;
-      const found = record && findOne(scope, record, oneKey!);
+      const found = record && findIfWhole(scope, definition as Index, record, oneKey!);
       if (found instanceof Promise)
         return found.then((late) => late ?? this.readPage(scope, query, oneKey, context, index));
       return found ?? this.readPage(scope, query, oneKey, context, index);
@@ -118,21 +119,21 @@ export class ViewsJob implements Job {
 
   /**
    * Searches for many keys behind one read barrier, and adds their customers to `matches`. It leaves out a search that
-   * would delay or fail the others: its index is being built, lags or has stopped, or its key has several customers here.
+   * would delay or fail the others: its index is being built, lags, has stopped or has left a customer out, or its key has several customers here.
    * Synchronous if nothing has to be waited for.
    * @throws NOT_OWNER, UNAVAILABLE
    */
   findKeys(run: RunKeys, matches: RunMatches): void | Promise<void> {
     const scope = new PartitionScope(this.copy);
-    const find = (checkpoint: CheckpointRecord | undefined, { key, at }: RunKey) =>
-      andThen(checkpoint === undefined ? undefined : findOne(scope, checkpoint, key), (page) => {
+    const find = (index: Index, checkpoint: CheckpointRecord | undefined, { key, at }: RunKey) =>
+      andThen(checkpoint && findIfWhole(scope, index, checkpoint, key), (page) => {
         if (page === undefined) matches[at] = undefined;
         else for (const { who } of page.rows) matches[at]?.push(who);
       });
     const findAll = (readIndex: number) =>
       startEach(run, ([index, keys]) =>
         andThen(this.#checkpointForRun(scope, index, readIndex), (checkpoint) =>
-          startEach(keys, (key) => find(checkpoint, key)),
+          startEach(keys, (key) => find(index, checkpoint, key)),
         ),
       );
     return scope.read(() => andThen(scope.readIndex(), findAll));
@@ -247,12 +248,14 @@ export class ViewsJob implements Job {
     const record = await (wasBuilt ? reached : within(scope.clock, patienceMs, reached));
     if (record === undefined) throw beingBuilt(definition);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
-    if (query.isTotals)
-      return await readIndexTotals(
-        scope,
-        { index: definition, record, problems: this.environment.viewProblems },
-        query,
-      );
-    return (oneKey && (await findOne(scope, record, oneKey))) ?? (await readPostings(scope, record, query));
+    const stored = { index: definition, record, problems: this.environment.viewProblems };
+    const needsCheck = () => query.isTotals || !isSearchable(scope, definition, record);
+    if (needsCheck()) await checkWhole(scope, stored);
+    const page = query.isTotals
+      ? await readIndexTotals(scope, definition, record, query)
+      : ((oneKey && (await findOne(scope, record, oneKey))) ?? (await readPostings(scope, record, query)));
+    // A customer may have been left out during the read.
+    if (needsCheck()) await checkWhole(scope, stored);
+    return page;
   }
 }

@@ -13,7 +13,7 @@ import type { ViewName } from '../../core/view-builds.js';
 type View = Index | Projection;
 
 export interface FailingView extends ViewName {
-  /** `stops`: its reads would fail. `leaves-out`: searches would miss the customer. */
+  /** `stops`: its reads would fail. `leaves-out`: they would fail until the customer is repaired. */
   readonly outcome: 'stops' | 'leaves-out';
   readonly customerId: string;
   readonly reason: string;

@@ -101,6 +101,18 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     world: 'changingViews',
   },
   {
+    name: 'a search answers without a customer that its index has left out',
+    patches: [
+      replace(
+        'src/partition/views/left-out.ts',
+        'if (isBuiltInViewVersion(index.version)) return true;',
+        'return true;',
+      ),
+    ],
+    caughtBy: ['views-right'],
+    world: 'changingViews',
+  },
+  {
     name: 'a removal does not let the projections catch up',
     patches: [replace('src/partition/erasure/removals.ts', 'reach(scope, projections,', 'reach(scope, [],')],
     caughtBy: ['views-right'],

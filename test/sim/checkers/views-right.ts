@@ -30,7 +30,7 @@ export function checkViewFailure(facts: Facts, view: View, error: RingfoldError,
     const oracles = models.flat().map((version) => new Oracle(facts, view, version));
     // The error must name the right reason, which shows in what it points to.
     const { customerId, revision } = error.details;
-    if (view.kind === 'sums') {
+    if (view.kind === 'sums' || view.kind === 'state') {
       if (oracles.some((oracle) => oracle.mayHaveLeftOut(read))) return 'a customer left out';
     } else if (revision !== undefined) {
       if (oracles.some((oracle) => oracle.mayHaveThrown(read))) return 'a function that throws';

@@ -116,8 +116,8 @@ export class Oracle {
     const last = events.at(-1);
     if (last === undefined) return new Map();
     const isSummed = this.#view.kind === 'sums';
-    // A search leaves out a customer for whom the function throws. A sum must fail.
-    if (this.#throwsFor(last.note)) return new Map(isSummed ? [[last.id, new Set()]] : []);
+    // A read must fail if the function throws for a customer.
+    if (this.#throwsFor(last.note)) return new Map([[last.id, new Set()]]);
     const initials = events.map(({ note }) => note[0]).join('');
     return new Map([[last.id, new Set([isSummed ? String(redactedCount(initials)) : initials])]]);
   }

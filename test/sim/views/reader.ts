@@ -73,8 +73,7 @@ export class Reader implements Role {
       return entries.flatMap(({ key, value }) => marksIn(JSON.parse(utf8Text(value)), String(key)));
     }
     if (view.kind === 'sums') return await this.#readSums(view);
-    if (view.kind === 'state' && !view.isPicky && this.#random.chance(0.5))
-      return await this.#readCounts(view);
+    if (view.kind === 'state' && this.#random.chance(0.5)) return await this.#readCounts(view);
     const { customers, nextPageToken } = await this.#port.call('find', { ...ALL_KEYS, index: view.name });
     assert(nextPageToken === '', 'an index fits into one page');
     return customers.flatMap(({ key, customerId }) => marksIn(String(key), customerId));

@@ -379,8 +379,32 @@ describe('indexes and projections after a restore', () => {
     expect(await source.run(['backup', 'verify', directory])).toMatchObject({ exitCode: 0 });
     const target = await TestCluster.start({ partitions: 2, ...options });
     await target.restore(directory);
-    expect(await target.client.find('strict', {}).toArray()).toEqual([]);
+    await expect(target.client.find('strict', {}).toArray()).rejects.toThrow("left out customer 'dock'");
     expect((await target.run(['status'])).stdout).toMatch(/'strict' version 1 left out .*'dock'/);
+  });
+
+  it('keep the mark of a customer with too many keys, whose events are truncated', async () => {
+    const labels = defineIndex({
+      name: 'labels',
+      version: 1,
+      of: scale,
+      eventKeys: ({ data }) => Array.from({ length: 40 }, (_, at) => `${data.parcel} ${at}`),
+    });
+    const options = { aggregates: [...aggregates, labels] };
+    const source = await TestCluster.start({ partitions: 1, ...options });
+    await source.client.find('labels', {}).toArray();
+    await fillDock(source.client);
+    const target = await TestCluster.start({ partitions: 2, ...options });
+    await target.restore(await source.backUp());
+    const { client } = target;
+    const find = () => client.find('labels', 'd0 0').toArray();
+    await expect(find()).rejects.toThrow("left out customer 'dock'");
+    // The remaining events now give few keys, but those of the truncated ones may be missing.
+    for (const { revision } of await collect(client.read('dock', ofScale)))
+      await client.redact('dock', revision, 'parcel', ofScale);
+    await expect(find()).rejects.toThrow("left out customer 'dock'");
+    await client.remove('dock');
+    expect(await find()).toEqual([]);
   });
 
   it('lose the keys and totals of a customer who was removed after the backup', async () => {

@@ -72,7 +72,9 @@ export class IndexLookup {
       await mapInBatches(wanted, LOOKUPS_AT_ONCE_MAX, async (key) => found.set(key, await this.#lookUp(key)));
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      if (error.code !== 'PERMISSION_DENIED' && error.code !== 'INVALID_ARGUMENT') throw error;
+      // Nodes take sales without a model's own index of this name, so its failure must not stop an import either.
+      const isSpared = error.code === 'FOLD_FAILED' && ['order', 'payment'].includes(this.#index);
+      if (error.code !== 'PERMISSION_DENIED' && error.code !== 'INVALID_ARGUMENT' && !isSpared) throw error;
       this.refusal = error;
     }
     return found;

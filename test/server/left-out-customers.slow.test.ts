@@ -1,0 +1,41 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { connect, customer, defineIndex } from '../../src/client/index.js';
+import { runAt, startRealNode } from '../support/real-node.js';
+
+/** Replaces a built-in index with one that fails for every customer. */
+const failing = (name: string) =>
+  defineIndex({
+    name,
+    version: 1,
+    of: customer,
+    keys: () => {
+      throw new Error('no key');
+    },
+  });
+
+it('reports and removals go on while the indexes that replace the built-in ones fail', async () => {
+  const node = await startRealNode({
+    partitions: 2,
+    aggregates: ['email', 'phone', 'order', 'payment'].map(failing),
+  });
+  const client = connect(node.address);
+  onTestFinished(async () => {
+    await client.close();
+    await node.stop();
+  });
+  await client.append('ana', { type: 'registered', data: { email: 'ana@example.com' } });
+  const refused = await runAt(node, ['find', 'email', 'bo@example.com']);
+  expect(refused).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('when-a-view-fails') });
+
+  const total = { amountMinor: 100, currency: 'EUR' };
+  await client.append('ana', { type: 'order-placed', data: { orderId: '1', itemCount: 1, total } });
+  await client.report({
+    source: 'shop',
+    email: 'bo@example.com',
+    asOf: '2026-01-05T10:02:00Z',
+    order: { id: '2', placedAt: '2026-01-05T10:00:00Z', currency: 'EUR', totalMinor: 100 },
+  });
+  for (const person of ['email=bo@example.com', 'ana'])
+    expect(await runAt(node, ['remove', '--person', person, '--yes'])).toMatchObject({ exitCode: 0 });
+  expect(await client.find('email', {}).toArray()).toEqual([]);
+});
