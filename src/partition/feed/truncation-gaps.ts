@@ -27,8 +27,8 @@ import type { TailCommit } from './packed-entries.js';
 type Stream = Pick<StreamKeyParts, 'customerId' | 'aggregateType'>;
 
 export interface FeedEnvironment {
-  readonly model: Model;
-  readonly featureLevel: () => number;
+  model: Model;
+  featureLevel: () => number;
 }
 
 /** Where a scan stands. */

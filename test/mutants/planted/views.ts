@@ -111,6 +111,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     ],
     caughtBy: ['views-right'],
     world: 'changingViews',
+    firstSeed: 10,
   },
   {
     name: 'a removal does not let the projections catch up',

@@ -175,7 +175,7 @@ def json_bytes(value: object, what: str, code: str = "INVALID_ARGUMENT") -> byte
 
 
 def past_truncations(checkpoint: str) -> str:
-    """Sets `accepts_truncations` in a checkpoint, which is a protobuf message and its CRC-32, in base64url."""
+    """Sets `accepts_truncations` in a checkpoint: a protobuf message and its CRC-32, in base64url."""
     message = urlsafe_b64decode(checkpoint + "==")[:-4] + b"\x28\x01"
     checksum = crc32(message, crc32(b"ringfold checkpoint"))
     return urlsafe_b64encode(message + checksum.to_bytes(4, "little")).decode().rstrip("=")
