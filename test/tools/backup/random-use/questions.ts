@@ -8,6 +8,7 @@ import {
   RingfoldError,
   type SubscriptionItem,
 } from '../../../../src/client/index.js';
+import { isBehindTruncation } from '../../../../src/codec/truncated-checkpoint.js';
 import { collect } from '../../../support/collect.js';
 import { waitUntil } from '../../../support/wait-until.js';
 import { CONSUMERS, friendOf } from './consumers.js';
@@ -16,13 +17,20 @@ import type { Cluster } from './world.js';
 
 export type Answers = Record<string, unknown>;
 
-/** A subscription's items, up to and including `caughtUp`. */
-export async function itemsFrom(client: Client, checkpoint: string | undefined) {
-  const items: (SubscriptionItem | RemovalItem)[] = [];
+type Item = SubscriptionItem | RemovalItem;
+
+/** A subscription's items, up to and including `caughtUp`. It goes on past truncated events. */
+export async function itemsFrom(client: Client, checkpoint: string | undefined): Promise<Item[]> {
+  const items: Item[] = [];
   const from = checkpoint === undefined ? 'beginning' : { checkpoint };
-  for await (const item of client.subscribe({ from, removals: true, deadlineMs: 30_000 })) {
-    items.push(item);
-    if (item.kind === 'caughtUp') break;
+  try {
+    for await (const item of client.subscribe({ from, removals: true, deadlineMs: 30_000 })) {
+      items.push(item);
+      if (item.kind === 'caughtUp') break;
+    }
+  } catch (thrown) {
+    if (!isBehindTruncation(thrown)) throw thrown;
+    items.push(...(await itemsFrom(client, String(thrown.details.checkpoint))));
   }
   return items;
 }
