@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { connect, customer, defineIndex } from '../../src/client/index.js';
+import { connect, connectAdmin, customer, defineIndex } from '../../src/client/index.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 
 /** Replaces a built-in index with one that fails for every customer. */
@@ -38,4 +38,27 @@ it('reports and removals go on while the indexes that replace the built-in ones 
   for (const person of ['email=bo@example.com', 'ana'])
     expect(await runAt(node, ['remove', '--person', person, '--yes'])).toMatchObject({ exitCode: 0 });
   expect(await client.find('email', {}).toArray()).toEqual([]);
+});
+
+it('names the customer only to an account that may read it', async () => {
+  const node = await startRealNode({ partitions: 1, aggregates: [failing('place')] });
+  const [writer, admin] = [connect(node.address), connectAdmin({ address: node.controlAddress })];
+  onTestFinished(async () => {
+    await Promise.all([writer.close(), admin.close()]);
+    await node.stop();
+  });
+  await writer.append('Qzana', { type: 'registered', data: {} });
+  const { token } = await admin.access.grant('operator', { operate: true, read: ['customer'] });
+  await using operator = connectAdmin({ address: node.controlAddress, token });
+  const searcher = await operator.access.grant('searcher', { indexes: ['place'] });
+  const failureOf = async (token: string | undefined) => {
+    await using client = connect({ address: node.address, token });
+    return await client
+      .find('place', {})
+      .toArray()
+      .then(() => expect.unreachable(), JSON.stringify);
+  };
+  expect(await failureOf(token)).toMatch(/FOLD_FAILED.*Qzana/);
+  const hidden = await failureOf(searcher.token);
+  expect([hidden.includes('FOLD_FAILED'), hidden.includes('Qzana')]).toEqual([true, false]);
 });

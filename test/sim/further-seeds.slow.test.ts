@@ -9,6 +9,7 @@ import {
   oldDisks,
   people,
   slowReads,
+  subscribersAndCuts,
   throughTwoNodes,
 } from './worlds.js';
 
@@ -20,6 +21,7 @@ it.for([
   { world: oldDisks, from: 2, count: 1 },
   { world: throughTwoNodes, from: 2, count: 1 },
   { world: changingViews, from: 3, count: 1 },
+  { world: together(subscribersAndCuts, manyPartitionSplits), from: 4, count: 3 },
   { world: people, from: 2, count: 1 },
   { world: people, from: 4, count: 1 },
   { world: people, from: 7, count: 1 },
