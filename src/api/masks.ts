@@ -24,6 +24,7 @@ import type { Aggregate } from '../core/model/aggregate.js';
 import { eventMask, hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { newestShape } from '../core/model/upcast.js';
+import { isReserved } from '../core/reserved-names.js';
 import { storedChoices } from '../core/shop/destination-choices.js';
 import type { Person, PersonRequest } from '../core/shop/people.js';
 import { entryKindOf, type Metadata } from '../core/shop/sales/report.js';
@@ -69,7 +70,8 @@ function maskedState(aggregate: Aggregate, state: Uint8Array, stateVersion: numb
 export const maskBatches: Filter<ReadRequest, AsyncIterable<ReadBatch>> =
   (read, { model }) =>
   (request, context) => {
-    model.aggregate(request.aggregateType);
+    // The owner reads stored events without a model, but a masked account gets none of an unknown aggregate.
+    if (!isReserved(request.aggregateType)) model.aggregate(request.aggregateType);
     const mask = storedEventMask(request, model);
     return mapped(read({ ...request, asStored: true }, context), (batch) => ({
       ...batch,

@@ -251,7 +251,7 @@ export interface ReadOptions extends CallOptions {
   /** The last revision to read, in the direction of reading. */
   toRevision?: RevisionInput | undefined;
   limit?: number | undefined;
-  /** Events as they were appended. Default: in the newest shape that the model knows. */
+  /** Events as they were appended, even if the model lacks their aggregate. Default: in their newest shape. */
   asStored?: boolean | undefined;
   /** Default: `session` when a session token is given, else `linearizable`. */
   consistency?: 'linearizable' | 'session' | 'eventual' | undefined;

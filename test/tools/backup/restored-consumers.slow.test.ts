@@ -118,6 +118,22 @@ describe('a consumer after a restore', () => {
     expect(await after.finish(1)).toEqual(['jon unread']);
   });
 
+  it('waits for each program that has asked for events, and for no mix of their filters', async () => {
+    const source = await TestCluster.start({ partitions: 2 });
+    await source.client.append('ida', tagged('handled'));
+    await worker(source.client).finish(1);
+    const onVisits = { aggregates: ['activity'], eventTypes: ['page-viewed'] };
+    await source.client.append('ida', { type: 'page-viewed', data: {} }, { aggregate: 'activity' });
+    const visits = worker(source.client, undefined, onVisits);
+    await visits.finish(1);
+    const target = await TestCluster.start({ partitions: 3 });
+    await target.restore(await source.backUp());
+    worker(target.client);
+    await expect
+      .poll(() => target.client.consumers.list())
+      .toMatchObject([{ unserved: ['page-viewed events of activity'] }]);
+  });
+
   it('misses nothing and gets nothing twice while it runs through a restore that breaks off', async () => {
     const source = await TestCluster.start({ partitions: 3 });
     const customers = Array.from({ length: 20 }, (_, at) => `c${at}`);
