@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { buildsOf } from '../../src/cli/status/build-findings.js';
 import { type Client, connect } from '../../src/client/index.js';
 import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
 import { OrderLoad } from '../engines/postgres/order-load.js';
@@ -98,6 +99,9 @@ async function rollNodes(args: readonly string[], refusal: string, postgresUrl?:
       const enough = load.callCount + CALLS_BETWEEN;
       await waitUntil(() => load.callCount >= enough, `${CALLS_BETWEEN} calls`);
       subscriber.moveOn();
+      // A node that lacks an index which the other release expects would make that index count as stopped.
+      const builds = buildsOf(await cluster.status());
+      expect(builds.filter(({ state }) => state === 'stopped')).toEqual([]);
     }
   };
   const upgrade = (...words: string[]) =>

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { finishEventsCodec } from '../../src/codec/wire/consume.js';
 import { NO_BYTES } from '../../src/lib/binary/bytes.js';
 import { done, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
@@ -51,4 +52,11 @@ it.each([
     { code: 'INVALID_ARGUMENT', message: expect.stringContaining(message) },
     undefined,
   ]);
+});
+
+it('the delay that clients of level 12 send with a date is ignored', () => {
+  const { encode, decode } = finishEventsCodec.request;
+  const deliveries = [{ id: 1, outcome: renewAt(5, Number.MAX_SAFE_INTEGER) }];
+  const sent = encode({ nodeId: '', consumer: MAIL.name, sessionId: 'process', deliveries });
+  expect(decode(sent).deliveries).toMatchObject([{ outcome: { later: [{ atMs: 5, afterMs: 0 }] } }]);
 });
