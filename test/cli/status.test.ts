@@ -337,15 +337,17 @@ describe('what is worth knowing but no reason to worry', () => {
     ]);
   });
 
-  it('is a cluster of two, where one votes and one learns', async () => {
+  it('is a cluster of two, but not if only one of them votes', async () => {
     const members = new FakeMembers({ memberCount: 2 });
-    for (const partition of members.cluster.partitions.keys())
-      members.change(changePartition(partition, ({ replicas }) => ({ replicas: lastLearns(replicas) })));
     expect(await told(members)).toEqual([
       'warning: NOT FAULT-TOLERANT: there are only 2 nodes. ' +
-        'A write is on one disk, and if a node fails, part of the data is unavailable. ' +
-        'Start 1 more node with --join',
+        'If either stops, the whole cluster stops. Start 1 more node with --join',
     ]);
+    members.change(changePartition(0, ({ replicas }) => ({ replicas: lastLearns(replicas) })));
+    const { exitCode, stdout } = await run(['status'], { adminAt: members.at });
+    expect(exitCode).toBe(EXIT.degraded);
+    expect(stdout).toContain('has 1 voter instead of 2, so a write there is on one disk');
+    expect(stdout).toContain('A write is on one disk');
   });
 
   it('is a cluster that would have more replicas if it had more nodes', async () => {

@@ -116,7 +116,7 @@ describe('moves', () => {
 
   it('sees no move in a permanent learner, the place of a dead node, or an unknown placement', async () => {
     const { ranges } = await ringWith({ [D]: { status: 'dead' } }, [
-      { replicas: replicasOn([A], [B]), placement: [A, B] },
+      { replicas: replicasOn([A, B, D], [C]), placement: [A, B, D, C] },
       { replicas: replicasOn([B, C]), placement: [B, C, D] },
       { placement: [] },
     ]);
