@@ -52,7 +52,7 @@ async function assistantOf(shop: { node: { address: string } }, env: Record<stri
 it('a person comes with its stale segments', async () => {
   const { call } = await assistantOf({ node: await nodeWithFailedSegment() });
   expect(await call('person', { customerId: 'ana' })).toMatchObject({
-    warning: expect.stringContaining('out of date'),
+    warning: expect.stringContaining('it is unknown'),
     untrusted: { segments: ['vip'], staleSegments: ['low'] },
   });
 });
