@@ -26,7 +26,6 @@ tests:
       - { series: 'ringfold_unfinished_sales{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_erasure_age_seconds{job="ringfold", instance="a"}', values: 0x20 55x20 0x18 }
       - { series: 'ringfold_erasure_deadline_seconds{job="ringfold", instance="a"}', values: 60x60 }
-      - { series: 'ringfold_changed_folds{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_failed_folds{job="ringfold", instance="a"}', values: 0x60 }
       - { series: 'ringfold_limit_drops_total{job="ringfold", instance="a", limit="tags"}', values: 3x60 }
       - { series: 'ringfold_lost_webhooks{job="ringfold", instance="a", key="shop", cause="model"}', values: 0x60 }
@@ -364,18 +363,15 @@ tests:
           - { labels: '{alertname="RingfoldEventsUnreadable", job="ringfold-back"}', value: 1 }
           - { labels: '{alertname="RingfoldRolloutUnfinished", job="ringfold-stuck"}', value: 1 }
 
-  - name: a fold is changed in one cluster, fails in another, and is soon mended in a third
+  - name: a fold fails in one cluster, and is soon mended in another
     interval: 1m
     input_series:
-      - { series: 'ringfold_changed_folds{job="ringfold-changed", instance="a"}', values: 0x9 1x20 }
       - { series: 'ringfold_failed_folds{job="ringfold-failing", instance="b"}', values: 0x9 1x20 }
-      - { series: 'ringfold_changed_folds{job="ringfold-good", instance="c"}', values: 1x2 0x27 }
       - { series: 'ringfold_failed_folds{job="ringfold-good", instance="c"}', values: 1x2 0x27 }
     promql_expr_test:
       - expr: *fired
         eval_time: 30m
         exp_samples:
-          - { labels: '{alertname="RingfoldFoldChanged", job="ringfold-changed"}', value: 1 }
           - { labels: '{alertname="RingfoldFoldFailed", job="ringfold-failing"}', value: 1 }
 
   - name: certificates of an hour and of 90 days are renewed in time

@@ -274,15 +274,6 @@ groups:
           summary: Lookups in {{ $labels.job }} fail, because the nodes' models cannot read some stored events.
           description: Run `ringfold status` to see the events. Restart the nodes with the model that wrote them.
 
-      - alert: RingfoldFoldChanged
-        expr: max by (job, namespace) (ringfold_changed_folds) > 0
-        for: 5m
-        labels:
-          severity: warning
-        annotations:
-          summary: A fold in {{ $labels.job }} was changed without a new stateVersion, so states may be wrong.
-          description: Run `ringfold status` to see the aggregate. Raise its stateVersion, and restart the nodes.
-
       - alert: RingfoldFoldFailed
         expr: max by (job, namespace) (ringfold_failed_folds) > 0
         for: 5m

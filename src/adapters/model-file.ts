@@ -6,14 +6,16 @@ import * as zod from 'zod';
 import { RingfoldError } from '../core/errors.js';
 import { adoptAggregate, adoptDerived } from '../core/model/adopt-definitions.js';
 import type { Aggregate } from '../core/model/aggregate.js';
-import { hasBuiltInFields } from '../core/model/built-in-versions.js';
+import { hasAuthorCode, hasBuiltInFields } from '../core/model/built-in-versions.js';
 import * as modelSurface from '../core/model/index.js';
 import { ANY_FIELD } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { BUILT_IN_MODEL, withPreviousModel } from '../core/model/rollout.js';
 import { isStage, type Stage } from '../core/model/stage.js';
+import { codeFingerprintOf } from '../core/model/state-code.js';
 import type { Index, Projection } from '../core/model/view-types.js';
 import { builtInModel } from '../core/shop/built-in-model.js';
+import { loadWithSources, type Sources } from './local-sources.js';
 import { lowerAsync } from './loops/lower-async.js';
 
 /**
@@ -50,9 +52,17 @@ export async function loadModel(
   const found = [...fromFiles.flatMap((file) => file.found), ...given(others)];
   checkDiffer(found);
   const definitions = found.map(({ definition }) => definition);
+  const files = [...new Map(fromFiles.flatMap((file) => [...file.sources])).values()].sort();
+  const withFiles = (one: Aggregate): Aggregate =>
+    files.length > 0 && hasAuthorCode(one)
+      ? { ...one, codeFingerprint: codeFingerprintOf(one.codeFingerprint, files) }
+      : one;
   const isDerived = (one: Definition): one is Index | Projection => 'kind' in one;
   return builtInModel.withAggregates(
-    definitions.filter((one): one is Aggregate => !isDerived(one)).map(withDefaultMasks),
+    definitions
+      .filter((one): one is Aggregate => !isDerived(one))
+      .map(withDefaultMasks)
+      .map(withFiles),
     definitions.filter(isDerived),
     [...fromFiles.flatMap((file) => file.intake), ...otherStages],
   );
@@ -125,13 +135,14 @@ function adviceForDuplicate(definition: Definition): string {
  * not matter. The path is relative to the working directory.
  * @throws INVALID_MODEL (details: `path`) when it is not there, does not load, or exports no definition
  */
-async function definitionsIn(path: string): Promise<{ found: Found[]; intake: Stage[] }> {
+async function definitionsIn(path: string): Promise<{ found: Found[]; intake: Stage[]; sources: Sources }> {
   const absolutePath = resolve(path);
   checkFile(absolutePath);
-  const named = exportsOf(await evaluate(absolutePath));
+  const { exported, sources } = await evaluate(absolutePath);
+  const named = exportsOf(exported);
   const found = definitionsAmong(named, absolutePath);
   const intake = intakeAmong(named, absolutePath);
-  if (found.length + intake.length > 0) return { found, intake };
+  if (found.length + intake.length > 0) return { found, intake, sources };
   throw invalidModelFile(
     absolutePath,
     'exports no definition. Export what defineAggregate, customer.extend, defineIndex or defineProjection' +
@@ -146,7 +157,7 @@ function checkFile(path: string): void {
   if (!stat.isFile()) throw invalidModelFile(path, 'is not a file');
 }
 
-async function evaluate(path: string): Promise<unknown> {
+async function evaluate(path: string): Promise<{ exported: unknown; sources: Sources }> {
   // Imported only now, because it takes longer to load than most commands take to run.
   const { createJiti } = await import('jiti');
   // No cache on disk: a model is small, and the node should write nowhere but into its data directory.
@@ -157,7 +168,7 @@ async function evaluate(path: string): Promise<unknown> {
     transform: (options) => ({ code: lowerAsync(compiler.transform(options), compiler) }),
   });
   try {
-    return await evaluated(jiti, path);
+    return await loadWithSources(path, () => evaluated(jiti, path));
   } catch (thrown) {
     throw invalidModelFile(path, `does not load: ${reasonOf(thrown, path)}`, thrown);
   }

@@ -1,17 +1,12 @@
-import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, extname, join, resolve, sep } from 'node:path';
+import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { importedPaths, isLocalSource, moduleCache, realPathOf } from './local-sources.js';
 
 /** Files are polled, because polling also sees a replacement by rename, and changes on container or network mounts. */
 const POLL_INTERVAL_MS = 200;
 
-const EXTENSIONS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '.json'];
-const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`](\.\.?(?:\/[^'"`\n]*)?)['"`]/g;
 const ABSENT = '';
-
-/** Node's cache of CommonJS modules, which the model loader uses too. */
-const moduleCache = createRequire(import.meta.url).cache;
 
 /**
  * Model files and the local files that they import. Relative imports are read from the source text, because a file
@@ -70,47 +65,16 @@ export class WatchedFiles {
     this.#stamps.set(path, stamp);
     if (stamp === ABSENT) return;
     this.#add(realPathOf(path));
-    for (const [, specifier] of sourceOf(path).matchAll(RELATIVE_IMPORT)) {
-      const candidates = candidatesOf(resolve(dirname(path), specifier!));
-      const existing = candidates.filter((candidate) => stampOf(candidate) !== ABSENT);
-      for (const candidate of existing.length > 0 ? existing : candidates) this.#add(candidate);
-    }
+    for (const imported of importedPaths(path)) this.#add(imported);
   }
 }
 
-function isLocalSource(path: string): boolean {
-  return EXTENSIONS.includes(extname(path)) && !path.split(sep).includes('node_modules');
-}
-
-/** The files that an import of this path may mean. */
-function candidatesOf(path: string): string[] {
-  const completed = EXTENSIONS.flatMap((extension) => [path + extension, join(path, `index${extension}`)]);
-  return [path, path.replace(/\.([cm]?)js$/, '.$1ts'), ...completed].filter(isLocalSource);
-}
-
-// The functions below ignore errors, because a file may vanish at any moment. The loader reports a missing file.
-
+/** It ignores errors, because a file may vanish at any moment. The loader reports a missing file. */
 function stampOf(path: string): string {
   try {
     const stat = statSync(path, { throwIfNoEntry: false });
     return stat?.isFile() ? `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs}` : ABSENT;
   } catch {
     return ABSENT;
-  }
-}
-
-function realPathOf(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return path;
-  }
-}
-
-function sourceOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
   }
 }

@@ -75,6 +75,8 @@ export function hintOf(
     return 'see docs/reference/models.md#when-a-view-fails';
   // The usual hints ask for another --model, which would not help here.
   if (code === 'MODEL_OUTDATED' && details.segment !== undefined) return '';
+  if (message.includes('--accept-change'))
+    return 'see docs/guides/change-a-model.md#if-a-node-refuses-the-model';
   if (message.includes('--previous-model'))
     return 'docs/guides/change-a-model.md shows the steps of a rollout';
   // The error concerns a backup, not a node, and its message says what to do.

@@ -15,7 +15,7 @@ import type { KeyRange } from '../core/key-range.js';
 import { ringfold } from './generated/messages.js';
 import { originFromMessage, originToMessage } from './origin.js';
 import { Reader } from './protobuf-runtime.js';
-import { foldsFromMessage, foldsToMessage } from './recorded-folds.js';
+import { declarationJson, recordedModelJson } from './recorded-model.js';
 import { finishedRestoreFromMessage } from './restore-step.js';
 import { accessChangeFromWire, accessChangeToWire, accountsFromWire, accountsToWire } from './wire/access.js';
 import { recordedBackupFromWire } from './wire/recorded-backup.js';
@@ -39,7 +39,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
     origins: record.origins?.map(originToMessage),
     recoveredFromIds: record.recoveredFromIds?.slice(),
     restore: record.restore,
-    folds: record.folds?.map(foldsToMessage),
+    model: recordedModelJson.toWire(record.model),
     sessionKey: record.sessions?.key,
     signedOut: record.sessions?.signedOut.slice(),
     members: record.members.map((member) => ({
@@ -78,7 +78,7 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     ...(message.lastBackup && { lastBackup: recordedBackupFromWire(message.lastBackup) }),
     ...(message.origins.length > 0 && { origins: message.origins.map(originFromMessage) }),
     ...(message.recoveredFromIds.length > 0 && { recoveredFromIds: message.recoveredFromIds }),
-    ...(message.folds.length > 0 && { folds: message.folds.map(foldsFromMessage) }),
+    ...(message.model !== '' && { model: recordedModelJson.fromWire(message.model)! }),
     ...(message.restore != null && { restore: finishedRestoreFromMessage(message.restore) }),
   };
 }
@@ -104,7 +104,7 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
       return { found: { clusterId, partitionCount, replicationFactor, featureLevel, member } };
     }
     case 'join':
-      return { join: profileToMessage(command.member) };
+      return { join: { ...profileToMessage(command.member), model: declarationJson.toWire(command.model) } };
     case 'update_member':
       return { updateMember: profileToMessage(command.member) };
     case 'drain':
@@ -128,8 +128,8 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
     case 'finish_restore': {
       const { restoreId, atMs, accounts } = command;
       const origins = command.origins.map(originToMessage);
-      const folds = command.folds.map(foldsToMessage);
-      return { finishRestore: { restoreId, atMs, origins, folds, ...accountsToWire(accounts) } };
+      const model = recordedModelJson.toWire(command.model);
+      return { finishRestore: { restoreId, atMs, origins, model, ...accountsToWire(accounts) } };
     }
     case 'change_access':
       return { changeAccess: { ...command, change: accessChangeToWire(command.change) } };
@@ -140,7 +140,9 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
     case 'record_backup':
       return { recordBackup: command.backup };
     case 'record_folds':
-      return { recordFolds: { folds: command.folds.map(foldsToMessage) } };
+      return { recordFolds: {} };
+    case 'declare_model':
+      return { declareModel: { nodeId: command.nodeId, model: declarationJson.toWire(command.model) } };
     case 'move_replica': {
       const { partition, fromNodeId, toNodeId } = command;
       return { moveReplica: { partition, fromNodeId, toNodeId } };
@@ -152,8 +154,10 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
   switch (message.kind) {
     case 'found':
       return foundFromMessage(message.found ?? {});
-    case 'join':
-      return { kind: 'join', member: profileFromMessage(message.join) };
+    case 'join': {
+      const model = declarationJson.fromWire(message.join?.model);
+      return { kind: 'join', member: profileFromMessage(message.join), ...(model && { model }) };
+    }
     case 'updateMember':
       return { kind: 'update_member', member: profileFromMessage(message.updateMember) };
     case 'drain':
@@ -179,14 +183,15 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
     case 'moveReplica':
       return { kind: 'move_replica', ...moveFromMessage(message.moveReplica ?? {}) };
     case 'finishRestore': {
-      const { restoreId, atMs, accounts, origins, folds } = message.finishRestore ?? {};
+      const { restoreId, atMs, accounts, origins } = message.finishRestore ?? {};
+      const model = recordedModelJson.fromWire(message.finishRestore?.model);
       return {
         kind: 'finish_restore',
         restoreId: restoreId ?? '',
         atMs: atMs ?? 0,
         accounts: accountsFromWire({ accounts }),
         origins: (origins ?? []).map(originFromMessage),
-        folds: (folds ?? []).map(foldsFromMessage),
+        ...(model && { model }),
       };
     }
     case 'setSessionKey':
@@ -198,7 +203,11 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
     case 'recordBackup':
       return { kind: 'record_backup', backup: recordedBackupFromWire(message.recordBackup) };
     case 'recordFolds':
-      return { kind: 'record_folds', folds: (message.recordFolds?.folds ?? []).map(foldsFromMessage) };
+      return { kind: 'record_folds' };
+    case 'declareModel': {
+      const { nodeId, model } = message.declareModel ?? {};
+      return { kind: 'declare_model', nodeId: nodeId ?? '', model: declarationJson.fromWire(model)! };
+    }
     case 'changeAccess': {
       const { change, by, atMs } = message.changeAccess ?? {};
       return {

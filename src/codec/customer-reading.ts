@@ -22,8 +22,13 @@ function wantedFromWire({ customerId, streams }: ringfold.internal.WantedCustome
   };
 }
 
-function readingToWire({ heads, contents }: CustomerReading): ringfold.internal.ICustomerReading {
+function readingToWire({
+  heads,
+  contents,
+  codeFingerprint,
+}: CustomerReading): ringfold.internal.ICustomerReading {
   return {
+    codeFingerprint,
     heads: [...heads],
     contents: contents.map(({ aggregateType, state, stateVersion, events }) => ({
       aggregateType,
@@ -34,8 +39,13 @@ function readingToWire({ heads, contents }: CustomerReading): ringfold.internal.
   };
 }
 
-function readingFromWire({ heads, contents }: ringfold.internal.CustomerReading): CustomerReading {
+function readingFromWire({
+  heads,
+  contents,
+  codeFingerprint,
+}: ringfold.internal.CustomerReading): CustomerReading {
   return {
+    ...(codeFingerprint > 0 && { codeFingerprint }),
     heads: heads as ringfold.internal.CustomerReading.Head[],
     contents: contents.map(({ aggregateType, state, stateVersion, events }) => ({
       aggregateType: aggregateType!,

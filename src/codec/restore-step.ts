@@ -9,7 +9,7 @@ import { ringfold } from './generated/messages.js';
 import { coding } from './method.js';
 import { decodeOrigin, encodeOrigin } from './origin.js';
 import { jsonText } from './plain.js';
-import { decodeFolds, encodeFolds } from './recorded-folds.js';
+import { declarationJson, recordedModelJson } from './recorded-model.js';
 import { accountsFromWire, accountsToWire } from './wire/access.js';
 import { modelSummaryFromWire, modelSummaryToWire } from './wire/model-summary.js';
 
@@ -36,7 +36,7 @@ function kindToMessage(step: RestoreStep): ringfold.internal.IRestoreStep {
         finish: {
           ...accountsToWire(step.accounts),
           origins: step.origins.map(encodeOrigin),
-          folds: step.folds?.map(encodeFolds),
+          model: recordedModelJson.toWire(step.model),
         },
       };
     case 'begin_partition':
@@ -65,8 +65,14 @@ export function decodeRestoreStep(bytes: Uint8Array): RestoreStep {
   if (keepers != null) return { kind: 'keepers', restoreId, hash, content: keepers };
   if (finish != null) {
     const origins = (finish.origins ?? []).map(decodeOrigin);
-    const folds = (finish.folds ?? []).map(decodeFolds);
-    return { kind: 'finish', restoreId, accounts: accountsFromWire(finish), origins, folds };
+    const model = recordedModelJson.fromWire(finish.model);
+    return {
+      kind: 'finish',
+      restoreId,
+      accounts: accountsFromWire(finish),
+      origins,
+      ...(model && { model }),
+    };
   }
   if (beginPartition != null) return { kind: 'begin_partition', restoreId, hash, ...basesOf(beginPartition) };
   const kind = partition == null ? undefined : PARTITION_ACTIONS[partition.action ?? 0];
@@ -87,13 +93,18 @@ export function encodeRestoreAnswer({
   views,
   finished,
   builds,
+  declaration,
 }: RestoreAnswer): Uint8Array {
   const message = { partitions: [...partitions], model: modelSummaryToWire(model), views, finished };
-  return messages.RestoreAnswer.encode({ ...message, builds: BUILDS.toWire(builds) }).finish();
+  return messages.RestoreAnswer.encode({
+    ...message,
+    builds: BUILDS.toWire(builds),
+    declaration: declarationJson.toWire(declaration),
+  }).finish();
 }
 
 export function decodeRestoreAnswer(bytes: Uint8Array): RestoreAnswer {
-  const { partitions, model, views, finished, builds } = messages.RestoreAnswer.decode(bytes);
+  const { partitions, model, views, finished, builds, declaration } = messages.RestoreAnswer.decode(bytes);
   return {
     partitions: partitions.map(({ start, end, restoredAtIndex }) => ({
       start: start ?? 0,
@@ -103,6 +114,7 @@ export function decodeRestoreAnswer(bytes: Uint8Array): RestoreAnswer {
     model: modelSummaryFromWire(model as ringfold.v1.AggregateModel[]),
     views,
     finished: finished == null ? undefined : finishedRestoreFromMessage(finished),
+    ...(declaration !== '' && { declaration: declarationJson.fromWire(declaration) }),
     ...(builds !== '' && { builds: BUILDS.fromWire(builds) }),
   };
 }

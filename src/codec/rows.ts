@@ -251,14 +251,21 @@ export function decodeFoldedState(value: Uint8Array): FoldedState {
 }
 
 /** Encodes a state that only speeds up lookups. */
-export function encodeCachedState(folded: FoldedState): Uint8Array {
-  return messages.FoldedStateRow.encode({ ...folded, foldsVersion: BUILT_IN_FOLDS_VERSION }).finish();
+export function encodeCachedState(folded: FoldedState, codeFingerprint?: number): Uint8Array {
+  return messages.FoldedStateRow.encode({
+    ...folded,
+    foldsVersion: BUILT_IN_FOLDS_VERSION,
+    codeFingerprint,
+  }).finish();
 }
 
-/** Returns undefined if the built-in folds of another release have made the state. */
-export function decodeCachedState(value: Uint8Array): FoldedState | undefined {
-  const { revision, stateVersion, recordedAtMs, state, foldsVersion } = messages.FoldedStateRow.decode(value);
-  const isStale = hasBuiltInFields({ stateVersion }) && foldsVersion !== BUILT_IN_FOLDS_VERSION;
+/** Returns undefined if other code has made the state: the author's, or the built-in folds of another release. */
+export function decodeCachedState(value: Uint8Array, codeFingerprint = 0): FoldedState | undefined {
+  const row = messages.FoldedStateRow.decode(value);
+  const { revision, stateVersion, recordedAtMs, state } = row;
+  const isStale =
+    row.codeFingerprint !== codeFingerprint ||
+    (hasBuiltInFields(row) && row.foldsVersion !== BUILT_IN_FOLDS_VERSION);
   return isStale ? undefined : { revision, stateVersion, recordedAtMs, state };
 }
 

@@ -20,12 +20,14 @@ export interface SessionToken {
   mark?: number;
   /** The partition's range. Absent if it is unchanged since the cluster was founded. */
   range?: KeyRange;
+  /** The `modelCodeFingerprint` of the node that has answered. Absent for 0. */
+  codeFingerprint?: number;
 }
 
 const scratch = new Scratch();
 
 export function encodeSessionToken(token: SessionToken): string {
-  const { clusterId, partition, generation, index, mark, range } = token;
+  const { clusterId, partition, generation, index, mark, range, codeFingerprint } = token;
   // Every append gets a token, so it is written field by field, like the rows of an append (rows.ts).
   const writer = MessageWriter.create();
   writer.lengthField(1).name(clusterId);
@@ -35,6 +37,7 @@ export function encodeSessionToken(token: SessionToken): string {
   if (mark) writer.varintField(5).uint64(mark);
   if (range?.start) writer.varintField(6).uint64(range.start);
   if (range !== undefined) writer.varintField(7).uint64(range.end);
+  if (codeFingerprint) writer.varintField(8).uint32(codeFingerprint);
   return tokenSeal.close(writer.finish(scratch));
 }
 
@@ -43,10 +46,12 @@ export function decodeSessionToken(text: string): SessionToken {
   const bytes = tokenSeal.open(text);
   if (bytes === undefined) throw invalidToken();
   try {
-    const { clusterId, partition, generation, index, mark, rangeStart, rangeEnd } = message.decode(bytes);
+    const { clusterId, partition, generation, index, mark, rangeStart, rangeEnd, codeFingerprint } =
+      message.decode(bytes);
     const token: SessionToken = { clusterId, partition, generation, index };
     if (mark > 0) token.mark = mark;
     if (rangeEnd > 0) token.range = { start: rangeStart, end: rangeEnd };
+    if (codeFingerprint > 0) token.codeFingerprint = codeFingerprint;
     return token;
   } catch (cause) {
     // Decoding can fail despite a valid checksum, because a caller can compute one for any bytes.

@@ -185,6 +185,10 @@ export const OPTIONS = {
     'file',
     'For the first step of a rollout: the files of the model that --model replaces, or `built-in` if there were none. The node stores only what that model can read.',
   ),
+  acceptChange: list(
+    'name',
+    'Start although the model has changed or lost this aggregate, stage, index or projection. Stored results stay as they are. It is needed once, on one node.',
+  ),
   partitions: integer(
     1,
     4096,

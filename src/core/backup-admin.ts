@@ -1,7 +1,7 @@
 /** The calls with which `ringfold backup` reads the rows of a cluster. See docs/internals/decisions/0035-backups-hold-rows.md. */
 
 import type { Account } from './access/account.js';
-import type { RecordedFolds } from './cluster/recorded-folds.js';
+import type { RecordedModel } from './cluster/recorded-model.js';
 import type { Origin } from './cluster/restore-origins.js';
 import type { CallContext } from './customer-store.js';
 import { RingfoldError } from './errors.js';
@@ -40,7 +40,7 @@ export interface BackupMoment {
   readonly origins: readonly Origin[];
   /** As in the cluster's record. */
   readonly recoveredFromIds: readonly string[];
-  readonly folds: readonly RecordedFolds[];
+  readonly recordedModel?: RecordedModel | undefined;
   /** In the order of their ranges, without a gap. */
   readonly parts: readonly OpenPart[];
 }

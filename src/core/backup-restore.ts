@@ -2,7 +2,7 @@
 
 import type { Account } from './access/account.js';
 import type { FinishedRestore } from './cluster/cluster-record.js';
-import type { RecordedFolds } from './cluster/recorded-folds.js';
+import type { ModelDeclaration, RecordedModel } from './cluster/recorded-model.js';
 import type { Origin } from './cluster/restore-origins.js';
 import type { CallContext } from './customer-store.js';
 import type { KeyRange } from './key-range.js';
@@ -33,7 +33,7 @@ export type ClusterRestoreStep = StepBase &
         readonly kind: 'finish';
         readonly accounts: readonly Account[];
         readonly origins: readonly Origin[];
-        readonly folds?: readonly RecordedFolds[];
+        readonly model?: RecordedModel;
       }
   );
 
@@ -69,6 +69,8 @@ export interface RestoreAnswer {
   readonly model: ModelSummary;
   /** The answering node's indexes and projections, encoded. Only the answer to `check` has them. */
   readonly views?: Uint8Array;
+  /** The answering node's model, as it declares it. Only the answer to `check` has it. */
+  readonly declaration?: ModelDeclaration | undefined;
   /** Undefined: the restore is not complete. */
   readonly finished: FinishedRestore | undefined;
   /** Only in the answer to a `check` of a complete restore, and only if the cluster can tell. */

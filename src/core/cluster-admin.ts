@@ -5,7 +5,7 @@ import type { BackupAdmin } from './backup-admin.js';
 import type { ClockOffset } from './clock-offset.js';
 import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/cluster-record.js';
 import type { CallContext } from './customer-store.js';
-import type { ChangedFold, FailedFold, LoopingFunction } from './fold-problems.js';
+import type { FailedFold, LoopingFunction } from './fold-problems.js';
 import type { ModelSummary } from './model/model-summary.js';
 import type { ReplicaRole } from './raft/types.js';
 import type { Sickness } from './sickness.js';
@@ -178,6 +178,8 @@ export interface StalledJob {
 export interface ModelStatus {
   /** The same on nodes whose model files have the same versions, masks, rules, views and stages. */
   readonly fingerprint: string;
+  /** The same on nodes whose states come from the same code. 0 if it is all built in. */
+  readonly codeFingerprint: number;
   /** The node runs with `--previous-model`. */
   readonly hasPrevious: boolean;
   /** What the model loses by replacing the built-in customer, in short phrases. */
@@ -186,7 +188,6 @@ export interface ModelStatus {
   /** Segments whose conditions do not fit the model. */
   readonly failedSegments: readonly { readonly name: string; readonly reason: string }[];
   readonly faults: readonly ModelFault[];
-  readonly changedFolds: readonly ChangedFold[];
   readonly failedFolds: readonly FailedFold[];
   readonly loopingFunctions: readonly LoopingFunction[];
 }

@@ -45,6 +45,8 @@ export interface CustomerReading {
   /** A stream that never had events has no head. */
   readonly heads: readonly Head[];
   readonly contents: readonly StreamContent[];
+  /** In an answer to another node: the owner's `modelCodeFingerprint`. */
+  readonly codeFingerprint?: number;
 }
 
 /** Reads a customer linearizably. Calls in the same turn of the event loop are sent to each owner together. */

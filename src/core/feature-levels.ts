@@ -16,6 +16,8 @@ export const FEATURE_LEVELS = {
   wholeSubscriptions: 13,
   /** A subscription can ask for the aggregate `*`, so SQL loads the aggregates that the model lacks. */
   anyAggregate: 13,
+  /** The cluster records its model and refuses a node with a wrong one. Segments follow the model's code. */
+  recordedModel: 13,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

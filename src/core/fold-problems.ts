@@ -1,18 +1,6 @@
 /** Mistakes in a model's folds, and their texts for the log and `ringfold status`. They hold no customer's data. */
 import { printable } from '../lib/text/printable.js';
 
-const NAMED_PARTS_MAX = 5;
-
-/** An aggregate whose `stateVersion` has been run with different folds. */
-export interface ChangedFold {
-  readonly aggregate: string;
-  /** The number in the model file. */
-  readonly stateVersion: number;
-  readonly isInitialChanged: boolean;
-  /** The types of the events whose fold or upcasters differ. */
-  readonly events: readonly string[];
-}
-
 /** A fold that fails on stored events. */
 export interface FailedFold {
   readonly aggregate: string;
@@ -33,15 +21,6 @@ export function loopingFunctionText({ name, event }: LoopingFunction): string {
     `${name} did not return${event === '' ? '' : ` for ${eventText(event)}`}, and was stopped. ` +
     'Each new input that makes it loop can stall the node for seconds, so correct it. For stored events, ' +
     '`ringfold rehearse` with your model files finds the customers'
-  );
-}
-
-export function changedFoldText({ aggregate, stateVersion, isInitialChanged, events }: ChangedFold): string {
-  const parts = [...(isInitialChanged ? ['initial state'] : []), ...events.map(eventText)];
-  const more = parts.length > NAMED_PARTS_MAX ? ` and ${parts.length - NAMED_PARTS_MAX} more` : '';
-  return (
-    `the fold of aggregate '${aggregate}' was changed (${parts.slice(0, NAMED_PARTS_MAX).join(', ')}${more}), but still has ` +
-    `stateVersion ${stateVersion}: equal histories can have different states. Raise its stateVersion to fold all events again`
   );
 }
 

@@ -54,7 +54,7 @@ export interface ModelField {
 
 export interface ReadableAggregate {
   readonly type: string;
-  /** Changes with the versions of the state and the events, and with the masks that apply to the caller. */
+  /** Changes with the model's code, with the versions of the state and the events, and with the masks that apply to the caller. */
   readonly fingerprint: string;
   /** Absent if all events are kept. */
   readonly retain?: Retain;
@@ -78,8 +78,13 @@ export function otherAggregatesFor({ rights }: Caller, all: ReadableModel): read
 }
 
 function readable(aggregate: Aggregate, isMasked: boolean): ReadableAggregate {
-  const { type, stateVersion, eventVersions, masks, retain } = aggregate;
+  const { type, stateVersion, codeFingerprint, eventVersions, masks, retain } = aggregate;
   const hidden = isMasked && masks !== undefined ? [masks.state, [...masks.events]] : [];
-  const fingerprint = fingerprintOf(stateVersion, [...eventVersions], hidden);
+  const fingerprint = fingerprintOf(
+    stateVersion,
+    [...eventVersions],
+    hidden,
+    ...(codeFingerprint ? [codeFingerprint] : []),
+  );
   return { type, fingerprint, ...(retain && { retain }) };
 }

@@ -6,6 +6,7 @@ export const SICKNESS_CAUSES = [
   'cut_off',
   'other_cluster',
   'old_copy',
+  'model_unconfirmed',
   'database_unavailable',
 ] as const;
 

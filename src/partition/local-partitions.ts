@@ -4,6 +4,7 @@ import type { ErasureStatus, RetentionHold } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
 import { customerHash } from '../core/hash.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
+import { modelCodeFingerprint } from '../core/model/state-code.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import { longestHolds } from '../core/retention-holds.js';
 import type { MarkedPosition } from '../core/stream/term-marks.js';
@@ -36,6 +37,8 @@ const FIRST_GENERATION = 1;
 export class LocalPartitions {
   /** When the backup was taken that the cluster was restored from. */
   backupTakenAtMs: number | undefined;
+  /** As `modelCodeFingerprint`. Session tokens carry it, so that they say which code has made a state. */
+  readonly codeFingerprint: number;
   private readonly engine: Engine;
   private readonly environment: NodeEnvironment;
   private readonly logger: Logger;
@@ -48,6 +51,7 @@ export class LocalPartitions {
     this.engine = engine;
     this.environment = environment;
     this.logger = logger;
+    this.codeFingerprint = modelCodeFingerprint(environment.model.aggregates);
     engine.catalog.follow(({ origins }) => {
       this.backupTakenAtMs = origins?.[0]?.takenAtMs;
     });
@@ -188,6 +192,7 @@ export class LocalPartitions {
       index,
       mark,
       range: isAsFounded ? undefined : range,
+      codeFingerprint: this.codeFingerprint,
     });
   }
 

@@ -14,6 +14,7 @@
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type { ClusterCommand } from '../core/cluster/commands.js';
 import type { Placement } from '../core/cluster/placement.js';
+import type { ModelDeclaration } from '../core/cluster/recorded-model.js';
 import type {
   ClusterAdmin,
   DatabaseStatus,
@@ -59,8 +60,11 @@ export interface Engine<Partitions = never> {
    * @throws INVALID_MODEL, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED
    */
   open(partitions: Partitions): Promise<void>;
-  /** Joins the other nodes and starts the engine's timers. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
-  start(addresses: ServiceAddresses): Promise<void>;
+  /**
+   * Joins the other nodes and starts the engine's timers. A node whose model the cluster refuses becomes no member.
+   * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION, INVALID_MODEL
+   */
+  start(addresses: ServiceAddresses, model: ModelDeclaration): Promise<void>;
   /** Passes this node's partitions to other nodes, as far as it can in time, so that nobody waits for a failover. */
   handOver(withinMs: number): Promise<void>;
   /** Finishes the write in progress, answers its callers, and releases the storage. Idempotent. */
@@ -128,7 +132,7 @@ export interface Ownership {
   follow(listener: () => void): Cancel;
 }
 
-/** Keeps callers' writes and reads from a node that may have created its cluster by mistake. */
+/** Keeps callers' writes and reads from a node that must not serve yet. */
 export interface CallGate {
   readonly isOpen: boolean;
   /** Waits until a call may go on. Calls pass in their order. @throws UNAVAILABLE */

@@ -107,10 +107,6 @@ export const NODE_METRICS = {
       result: '`answered` (by a node with another model) or `failed`',
     },
   ),
-  changedFolds: gauge(
-    'ringfold_changed_folds',
-    "Aggregates of this node's model whose folds were changed without a new `stateVersion`.",
-  ),
   failedFolds: gauge(
     'ringfold_failed_folds',
     'Event types whose fold has failed on this node, in streams that are not mended yet.',

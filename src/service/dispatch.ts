@@ -13,7 +13,7 @@ import type { Gate } from '../core/access/authentication-gate.js';
 import type { Model } from '../core/model/model.js';
 import { ReturnedReply, relay } from '../lib/async/reply.js';
 import type { ClusterTime } from '../ports/cluster-time.js';
-import type { Catalog } from '../ports/engine.js';
+import type { CallGate, Catalog } from '../ports/engine.js';
 import type { ReadLog } from '../ports/read-log.js';
 import type { CallMeters } from './call-meters.js';
 import type { Fallback, Router } from './routing/router.js';
@@ -44,6 +44,8 @@ export interface Steps {
   readonly catalog: Levels | undefined;
   /** Holds calls back while a starting node compares its clock with those of the others. */
   readonly clock?: ClusterTime;
+  /** Holds calls back until the cluster has admitted the node's model. */
+  readonly admission?: CallGate;
   readonly router: Router | undefined;
   readonly fallback?: Fallback;
 }
@@ -59,18 +61,19 @@ export class Dispatcher {
   /** The calls with a single answer, which they pass to a `Reply`. For ports that take many calls at once. */
   readonly submit: SubmitsOf<typeof CALLS>;
 
-  constructor(handlers: Handlers, { access, meters, catalog, clock, router, fallback }: Steps) {
+  constructor(handlers: Handlers, { access, meters, catalog, clock, admission, router, fallback }: Steps) {
     const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
       const local = this.#localSubmitOf(handlers[name] as Handler | Submitter | Composite);
       const routed = router?.route(call, local, fallback) ?? local;
-      const supported = withNeeds(call, catalog, afterClockCheck(call, clock, routed));
+      const supported = withNeeds(call, catalog, afterStart(call, clock, admission, routed));
       return meters?.meter(call, supported) ?? supported;
     });
     const unchecked = forEachCall(ROWS, (name, call) => {
       if (!call.responseStream) return handlerOf(submits[name]);
       const local = handlers[name] as Handler;
       const routed = router?.routeStream(call, local) ?? local;
-      return meters?.meterStream(call, routed) ?? routed;
+      const admitted = streamAfterAdmission(admission, routed);
+      return meters?.meterStream(call, admitted) ?? admitted;
     });
     if (access === undefined) {
       this.calls = unchecked as Calls;
@@ -119,19 +122,38 @@ export function routedHandler<Request, Response>(
   return handlerOf(router.route(call as AnyCall, submitOf(local as Handler))) as Handler<Request, Response>;
 }
 
-/** Makes a call that may date something wait for the end of a node's start. Lookups and `ringfold status` do not wait. */
-function afterClockCheck(
+/**
+ * Makes a call wait for the admission of the node's model, and one that may date something also for the check of its
+ * clock. `ringfold status` waits for neither.
+ */
+function afterStart(
   { route, isDiagnostic }: AnyCall,
   clock: ClusterTime | undefined,
+  admission: CallGate | undefined,
   next: Submit,
 ): Submit {
   if (clock === undefined || isDiagnostic) return next;
   const later = catching(next);
-  return (request, context, reply) => {
-    if (!clock.isStarting || (route !== 'any_node' && route.effect(request) === 'none'))
+  const checked: Submit = (request, context, reply) => {
+    if (admission?.isOpen === false)
+      admission.pass().then(
+        () => catching(checked)(request, context, reply),
+        (error) => reply.reject(error),
+      );
+    else if (!clock.isStarting || (route !== 'any_node' && route.effect(request) === 'none'))
       next(request, context, reply);
     else clock.afterStart(() => later(request, context, reply));
   };
+  return checked;
+}
+
+function streamAfterAdmission(admission: CallGate | undefined, next: Handler): Handler {
+  if (admission === undefined) return next;
+  const later: Handler = async function* (request, context) {
+    await admission.pass();
+    yield* next(request, context) as AsyncIterable<unknown>;
+  };
+  return (request, context) => (admission.isOpen ? next : later)(request, context);
 }
 
 /** Refuses a call whose feature level the cluster lacks. On an upgraded cluster, it adds no promise. */

@@ -6,14 +6,13 @@ import { modelFingerprint } from '../core/model/model-fingerprint.js';
 import { outlineOf } from '../core/model/model-outline.js';
 import { lossesText } from '../core/model/model-summary.js';
 import { isOutgoing } from '../core/model/rollout.js';
-import type { ChangedFolds } from './folds/changed-folds.js';
+import { modelCodeFingerprint } from '../core/model/state-code.js';
 import type { FailedFolds } from './folds/failed-folds.js';
 import type { LoopingFunctions } from './folds/looping-functions.js';
 import type { NodeFeatures } from './node-features.js';
 import type { ModelFailures } from './routing/model-failures.js';
 
 type Folds = {
-  readonly changed: ChangedFolds;
   readonly failed: FailedFolds;
   readonly looping: LoopingFunctions;
 };
@@ -22,7 +21,7 @@ type Folds = {
 export class ModelReport {
   /** Warnings about the model, which the node logs when it starts. */
   readonly warnings: readonly string[];
-  readonly #constants: Pick<ModelStatus, 'fingerprint' | 'hasPrevious' | 'losses'>;
+  readonly #constants: Pick<ModelStatus, 'fingerprint' | 'codeFingerprint' | 'hasPrevious' | 'losses'>;
   readonly #failures: ModelFailures;
   readonly #features: NodeFeatures;
   readonly #folds: Folds;
@@ -38,6 +37,7 @@ export class ModelReport {
     const changes = modelChanges(outlineOf(builtInModel), outlineOf({ ...model, indexes }));
     this.#constants = {
       fingerprint: modelFingerprint(model),
+      codeFingerprint: modelCodeFingerprint(model.aggregates),
       hasPrevious: model.previous !== undefined,
       losses: replacementLosses(changes, 'customer'),
     };
@@ -61,7 +61,6 @@ export class ModelReport {
       ...this.#constants,
       unreadable: this.#failures.unreadable,
       ...this.#features.modelStatus,
-      changedFolds: this.#folds.changed.status,
       failedFolds: this.#folds.failed.status,
       loopingFunctions: this.#folds.looping.status,
     };

@@ -166,10 +166,17 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
   get(request: GetRequest, context: CallContext): GetResult | Promise<GetResult> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
     const placed = this.placed(request, partition);
-    const { backupTakenAtMs: comparableUntilMs } = this.options.directory;
-    const isUnproven = request.notModifiedSince !== undefined && !request.notModifiedSince.sessionToken;
-    const needsLimit = isUnproven && comparableUntilMs !== undefined;
-    return partition.reads.get(needsLimit ? { ...placed, comparableUntilMs } : placed, hash, context);
+    if (request.notModifiedSince === undefined || request.notModifiedSince.sessionToken)
+      return partition.reads.get(placed, hash, context);
+    // Only a token says which code has made the caller's state.
+    const { model, directory } = this.options;
+    const hasCode = model.aggregate(request.aggregateType).codeFingerprint !== undefined;
+    const comparableUntilMs = hasCode ? Number.NEGATIVE_INFINITY : directory.backupTakenAtMs;
+    return partition.reads.get(
+      comparableUntilMs === undefined ? placed : { ...placed, comparableUntilMs },
+      hash,
+      context,
+    );
   }
 
   async *read(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch> {
@@ -288,8 +295,9 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     const text = notModifiedSince?.sessionToken ?? '';
     if (text === '') return undefined;
     const token = decodeSessionToken(text);
-    if (token.clusterId !== this.options.directory.clusterId || !this.hasSameRange(token, partition))
-      return undefined;
+    const { clusterId, codeFingerprint } = this.options.directory;
+    if (token.clusterId !== clusterId || (token.codeFingerprint ?? 0) !== codeFingerprint) return undefined;
+    if (!this.hasSameRange(token, partition)) return undefined;
     return { index: token.index, mark: token.mark ?? 0 };
   }
 

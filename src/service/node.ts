@@ -10,9 +10,12 @@ import type { Calls } from '../api/calls.js';
 import { PEER_CALLS } from '../api/peer-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
+import type { ModelDeclaration } from '../core/cluster/recorded-model.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { ReadCustomer } from '../core/customer-reading.js';
+import type { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVEL } from '../core/feature-levels.js';
+import { declarationOf } from '../core/model/declare-model.js';
 import type { LoopGuard } from '../core/model/loop-guard.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
@@ -49,9 +52,10 @@ import { Consumers } from './consumers/consumers.js';
 import { RuleReasons } from './consumers/rule-reasons.js';
 import { Dispatcher, type Handlers, routedHandler, type Steps } from './dispatch.js';
 import { ErasureReports } from './erasure/erasure-reports.js';
-import { ChangedFolds } from './folds/changed-folds.js';
 import { FailedFolds, RECHECK_INTERVAL_MS } from './folds/failed-folds.js';
 import { LoopingFunctions } from './folds/looping-functions.js';
+import { ModelAdmission } from './folds/model-admission.js';
+import { replaceChanged } from './folds/replace-changed.js';
 import { handlersOf, withoutReserved } from './handlers.js';
 import { ModelReport } from './model-status.js';
 import { NodeAdmin } from './node-admin.js';
@@ -91,6 +95,9 @@ export interface NodeSettings extends FeatureSettings {
   scanConcurrency: number;
   deriveIntervalMs: number;
   eraseWithinMs: number;
+  acceptChange?: readonly string[];
+  /** For `--watch`: a view that has changed without a new version is built again. */
+  rebuildsViews?: boolean;
   /** The time between rounds of retention. Only tests set it. */
   truncationIntervalMs?: number;
   /** The most events in a step of a feed. The simulator sets it, because its events would never fill a step. */
@@ -119,6 +126,8 @@ export interface NodeParts {
   /** Absent without TLS. */
   tls?: { readonly status: TlsStatus };
   jobObserver?: JobObserver;
+  /** Called if the cluster refuses the model. The node serves nothing, and must be stopped. */
+  onFatal?(error: RingfoldError): void;
 }
 
 const WATCH_INTERVAL_MS = 500;
@@ -147,6 +156,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   readonly slowRequests: SlowRequests;
   readonly watches: NodeStateWatches;
   readonly foldCache: FoldCache;
+  readonly admission: ModelAdmission;
   /** Resolves when the node belongs to a cluster and knows its record. From then on it answers callers. */
   readonly joined: Promise<void>;
   private readonly router: Router;
@@ -157,7 +167,8 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   private readonly localStore: NodeCustomerStore;
   private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
-  readonly #changedFolds: ChangedFolds;
+  /** What the engine shows the cluster before the node becomes a member. */
+  readonly #declaration: ModelDeclaration;
   readonly #served = { reads: 0, writes: 0 };
   private readonly stopping = new AbortController();
   private isHandingOver = false;
@@ -216,12 +227,25 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       });
     });
 
+    const declaration = declarationOf(given.model, settings.acceptChange);
+    const { rebuildsViews } = settings;
+    this.#declaration = rebuildsViews ? { ...declaration, definitions: [] } : declaration;
+    const admission = new ModelAdmission({
+      engine,
+      declaration,
+      logger,
+      stopping,
+      replaceChanged: rebuildsViews ? (record) => replaceChanged(record, declaration, local) : undefined,
+      onRefused: (error) => parts.onFatal?.(error),
+    });
+    this.admission = admission;
+
     const { cacheSeed = 0 } = parts;
     this.foldCache = new FoldCache(settings.foldCacheBytes, cacheSeed);
     this.jobs = new JobRunner(clock, logger, parts.jobObserver);
     const viewProblems = new ViewProblems(logger);
     const viewVersions = new ViewVersions(parts.model, () => catalog.featureLevel);
-    const local = new LocalPartitions(
+    const local: LocalPartitions = new LocalPartitions(
       engine,
       {
         model: parts.model,
@@ -244,6 +268,8 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         viewProblems,
         viewVersions,
         featureLevel: () => catalog.featureLevel,
+        catalog,
+        admission,
         slowViews: new SlowViews(clock),
         writePacer: new WritePacer(clock),
         finishedRestoreId: () => this.gate.restore?.restoreId,
@@ -323,7 +349,8 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     // ---- features
 
     const readCustomer = this.localStore.readCustomer.bind(this.localStore);
-    this.readCustomer = routedHandler(PEER_CALLS.readCustomer, readCustomer, this.router);
+    const readAtOwner = routedHandler(PEER_CALLS.readCustomer, readCustomer, this.router);
+    this.readCustomer = this.fallback.ownStatesOf(readAtOwner);
     const featureParts = {
       ...parts,
       userModel,
@@ -345,11 +372,10 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       gate: this.gate,
       builds,
       viewVersions,
+      declaration,
     });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
-    this.#changedFolds = new ChangedFolds(given.model, catalog, logger);
     this.modelReport = new ModelReport(given.model, builtInModel, failures, features, {
-      changed: this.#changedFolds,
       failed: failedFolds,
       looping,
     });
@@ -412,16 +438,23 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       meters: undefined,
       catalog,
       clock: engine.clock,
+      admission,
       router: undefined,
     });
     const { slowMs = Number.POSITIVE_INFINITY } = settings;
     this.slowRequests = new SlowRequests(clock, logger, slowMs, { model: parts.model, routes });
-    serveForwardedCalls(peers, { ...unrouted.calls, readCustomer }, clock, this.slowRequests);
+    serveForwardedCalls(
+      peers,
+      { ...unrouted.calls, readCustomer: this.fallback.namingCode(readCustomer) },
+      clock,
+      this.slowRequests,
+    );
     const routed = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
       catalog,
       clock: engine.clock,
+      admission,
       router: this.router,
       fallback: this.fallback,
     });
@@ -437,7 +470,6 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         this.restores.openFinished();
         this.gate.tick();
         features.poll();
-        this.#changedFolds.poll();
       }),
       new Ticker(clock, RECHECK_INTERVAL_MS, () => void failedFolds.refresh()),
       new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.poll()),
@@ -450,6 +482,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       ...steps,
       catalog: this.engine.catalog,
       clock: this.engine.clock,
+      admission: this.admission,
       router: this.router,
       fallback: this.fallback,
     });
@@ -502,12 +535,13 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     const reasons = this.quarantined.map(({ partition, reason }) => `partition ${partition}: ${reason}`);
     if (this.isHandingOver) reasons.push('the node is stopping');
     if (this.record === undefined) reasons.push('the node does not belong to a cluster yet; it is joining');
+    if (!this.admission.isOpen) reasons.push('the cluster has not admitted the model of this node');
     reasons.push(...this.engine.health.sicknesses.map(({ message }) => message));
     reasons.push(...this.engine.unreadyReasons);
     // With an expired certificate nobody can connect, so the node is not ready.
     const expired = this.parts.tls?.status.certificates.filter(isExpired) ?? [];
     reasons.push(...expired.map(expiryText));
-    const isReachable = !this.isHandingOver && expired.length === 0;
+    const isReachable = !this.isHandingOver && this.admission.isOpen && expired.length === 0;
     const isPartlyReady = isReachable && this.record !== undefined && this.engine.isPartlyReady;
     return { isReady: reasons.length === 0, isPartlyReady, reasons };
   }
@@ -548,13 +582,13 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   /** Joins the other nodes and starts background work. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
   async start(addresses: ServiceAddresses): Promise<void> {
     for (const warning of this.modelReport.warnings) this.parts.logger.warn({}, warning);
-    await this.engine.start(addresses);
+    await this.engine.start(addresses, this.#declaration);
     this.engine.clock.afterStart(() => {
       if (this.stopping.signal.aborted) return;
       for (const ticker of this.tickers) ticker.start();
-      this.jobs.start();
+      this.admission.whenAdmitted(() => this.jobs.start());
     });
-    this.#changedFolds.poll();
+    this.admission.start();
     // Warn of unprotected ports after joining, because only the cluster's record says whether there are accounts.
     void this.joined.then(() => {
       for (const lack of this.admin.exposure().portsLack ?? [])

@@ -8,6 +8,8 @@ export interface PartitionDirectory {
   readonly map: PartitionMap;
   /** When the backup was taken that the cluster was restored from. */
   readonly backupTakenAtMs?: number | undefined;
+  /** The `modelCodeFingerprint` of this node. */
+  readonly codeFingerprint: number;
   /** @throws NOT_OWNER when this node has no copy of it */
   partition(number: number): Partition;
 }

@@ -108,7 +108,6 @@ function reportModel(report: Report, { status, outdatedLookups }: NodeNumbers['m
   report(NODE_METRICS.modelInfo, 1, { fingerprint: status.fingerprint });
   report(NODE_METRICS.previousModel, Number(status.hasPrevious));
   report(NODE_METRICS.failedSegments, status.failedSegments.length);
-  report(NODE_METRICS.changedFolds, status.changedFolds.length);
   report(NODE_METRICS.failedFolds, status.failedFolds.length);
   for (const [result, count] of Object.entries(outdatedLookups))
     report(NODE_METRICS.outdatedLookups, count, { result });

@@ -45,7 +45,7 @@ import { deservesCallers } from '../server/metrics-pages.js';
 import { type MetricsServer, startMetricsServer } from '../server/metrics-server.js';
 import { CallMeters } from '../service/call-meters.js';
 import { LongTurns } from '../service/long-turns.js';
-import type { NodeParts } from '../service/node.js';
+import type { NodeParts, NodeSettings } from '../service/node.js';
 import type { ShopNode } from '../service/shop/shop.js';
 import {
   advertisedAddress,
@@ -75,7 +75,7 @@ const HAND_OVER_MS = 500;
  * @param openMemory opens the storage of an ephemeral node
  */
 export async function runNode(
-  config: Config,
+  config: Config & Pick<NodeSettings, 'rebuildsViews'>,
   model: Model,
   logger: Logger,
   openMemory = openMemoryStorage,
@@ -131,21 +131,20 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
   // The embedding program need not await `stopped`, and an unhandled rejection would end the process.
   stopped.catch(() => undefined);
   let servers: Servers | undefined;
-  let removal: RingfoldError | undefined;
+  let refusal: RingfoldError | undefined;
   let stop: (() => Promise<void>) | undefined;
   const onFatal = async (error: RingfoldError): Promise<void> => {
     if (servers !== undefined) setServing(servers, false);
+    if (error.code === 'NODE_REMOVED' || error.code === 'INVALID_MODEL') refusal = error;
     await backend.recordFailure?.(error);
     // A node without peers does not end after losing its files, because whatever restarts it would begin an empty store
     // in their place.
     if (error.details.lostPath !== undefined && servers !== undefined && !hasPeers()) return;
     hasFailed(error);
-    if (error.code !== 'NODE_REMOVED') return;
-    // A node that the cluster has removed stops itself, even when it is embedded in another program.
-    removal = error;
-    await stop?.();
+    // A node that the cluster has removed or refused stops itself, even when it is embedded in another program.
+    if (error === refusal) await stop?.();
   };
-  const parts: NodeParts = {
+  const parts = {
     clock: systemClock,
     random: systemRandom,
     cacheSeed: Buffer.from(systemRandom.uuid()).readInt32LE(),
@@ -158,8 +157,9 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     controlAddress: namedControlAddress(config),
     tls: security.tls,
     softwareVersion: SOFTWARE_VERSION,
+    onFatal: (error: RingfoldError) => void onFatal(error).catch(() => undefined),
   };
-  const opened = await backend.open(parts, (error) => void onFatal(error).catch(() => undefined));
+  const opened = await backend.open(parts, parts.onFatal);
   const { node } = opened;
   const hasPeers = () =>
     node.record?.members.some(({ nodeId, status }) => nodeId !== node.nodeId && status !== 'removed') ??
@@ -178,8 +178,9 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     const ports = { client: running.data.port, control: running.control.port };
     const reservedPorts = portsOfNeighbours(node.record?.members ?? [], node.nodeId);
     running.http = await startHttpPorts(config, { ...running.services, model, ports }, reservedPorts);
-    if (removal !== undefined) throw removal;
-    void node.joined.then(() => setServing(running, true));
+    await node.admission.verdict();
+    if (refusal !== undefined) throw refusal;
+    void node.joined.then(() => node.admission.whenAdmitted(() => setServing(running, true)));
   } catch (error) {
     await shutDown(node, running, backend);
     throw error;

@@ -8,6 +8,7 @@ import { WatchedFiles } from '../adapters/watched-files.js';
 import type { ModelReload, WatchedNode } from '../cli/program-dependencies.js';
 import type { Config } from '../config.js';
 import { RingfoldError } from '../core/errors.js';
+import { declarationOf } from '../core/model/declare-model.js';
 import type { Model } from '../core/model/model.js';
 import { modelChanges } from '../core/model/model-changes.js';
 import { outlineOf } from '../core/model/model-outline.js';
@@ -17,7 +18,8 @@ import { runNode } from './run-node.js';
 import type { RunningNode } from './running-node.js';
 
 /** Starts a node that can follow its model files. It throws like `startNode`. */
-export async function startWatchedNode(config: Config): Promise<WatchedNode> {
+export async function startWatchedNode(given: Config): Promise<WatchedNode> {
+  const config = { ...given, rebuildsViews: true };
   const logger = pinoLogger({ level: config.logLevel, format: config.logFormat });
   const previousFiles = config.previousModel.filter((path) => path !== BUILT_IN_MODEL);
   const files = new WatchedFiles([...config.model, ...previousFiles]);
@@ -26,13 +28,16 @@ export async function startWatchedNode(config: Config): Promise<WatchedNode> {
   const openMemory = lastingMemory();
   let model = await load();
   let node = await runNode(config, model, logger, openMemory);
-  const samePorts = withPortsOf(node, config);
+  const samePorts = { ...config, ...withPortsOf(node, config), acceptChange: [] };
 
   async function restart(next: Model, changedFiles: readonly string[]): Promise<ModelReload> {
     const changes = modelChanges(outlineOf(model), outlineOf(next));
     await node.stop();
     try {
-      node = await runNode(samePorts, next, logger, openMemory);
+      // Whoever edits the model has not forgotten it, so it may lose guards.
+      const kept = declarationOf(next).guards;
+      const droppedGuards = declarationOf(model).guards.filter((id) => !kept.includes(id));
+      node = await runNode({ ...samePorts, acceptChange: droppedGuards }, next, logger, openMemory);
     } catch (thrown) {
       node = await runNode(samePorts, model, logger, openMemory);
       return { failure: RingfoldError.from(thrown) };

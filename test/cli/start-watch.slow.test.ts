@@ -69,6 +69,23 @@ describe('ringfold start --watch', () => {
     await expect(fetch(first.httpUrl!)).rejects.toThrow();
   });
 
+  it('builds a changed view again and lets a rule go', async () => {
+    const text = (factor: number, allow = '') => `
+      import { defineAggregate, defineProjection, z } from 'ringfold/model';
+      export const counter = defineAggregate({
+        type: 'counter', stateVersion: 1, initial: { sum: 0 }, retain: { maxCount: 1 },
+        events: { counted: { schema: z.object({}), ${allow} fold: ({ sum }) => ({ sum: sum + ${factor} }) } },
+      });
+      export const all = defineProjection({
+        name: 'all', version: 1, from: { aggregate: counter }, initial: 0, add: (total) => total + ${factor},
+      });`;
+    const { first, client, save, sum } = await watching({ 'model.ts': text(1, 'allow: () => true,') }, true);
+    const total = async () => await client.for('all').get('ada');
+    expect(await total()).toBe(1);
+    expect(await save('model.ts', text(5))).toEqual(first);
+    expect([await sum(), await total()]).toEqual([5, 5]);
+  });
+
   it('keeps the old model until the new one loads', async () => {
     const { path, first, save, sum } = await watching({ 'model.ts': modelText('const step = 1;') });
     const kept = { warning: expect.stringMatching(/keeps its old model: .* does not load/) };

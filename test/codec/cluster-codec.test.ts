@@ -6,6 +6,7 @@ import {
   encodeClusterRecord,
 } from '../../src/codec/cluster-record.js';
 import type { ClusterCommand } from '../../src/core/cluster/commands.js';
+import { NO_MODEL } from '../../src/core/cluster/recorded-model.js';
 import { clusterAfter, FOUND, member, profile, recordOf } from '../support/cluster-records.js';
 import { thrownBy } from '../support/thrown-by.js';
 
@@ -25,7 +26,7 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
   change_access: { kind: 'change_access', change: { kind: 'turn_off' }, by: 'ops', atMs: 1_800_000_000_000 },
   finish_restore: {
     kind: 'finish_restore',
-    folds: [{ aggregate: 'wallet', stateVersion: 1, initial: 'a1', events: [] }],
+    model: { ...NO_MODEL, definitions: [{ id: 'index/funds/1', parts: { initial: ['a1'] }, texts: ['b2'] }] },
     restoreId: 'r',
     atMs: 1_800_000_000_000,
     accounts: [],
@@ -33,11 +34,11 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
   },
   set_session_key: { kind: 'set_session_key', key: 'c0ffee' },
   sign_out: { kind: 'sign_out', id: 'ab', expiresAtMs: 1_800_000_000_001, atMs: 1_800_000_000_000 },
-  record_folds: {
-    kind: 'record_folds',
-    folds: [
-      { aggregate: 'wallet', stateVersion: 2, initial: 'a1', events: [{ type: 'paid', fingerprint: 'b2' }] },
-    ],
+  record_folds: { kind: 'record_folds' },
+  declare_model: {
+    kind: 'declare_model',
+    nodeId: 'b',
+    model: { guards: ['stage/no-card'], hasPrevious: true, definitions: [], accepted: ['funds'] },
   },
   record_backup: { kind: 'record_backup', backup: { id: 'b', location: '/b', takenAtMs: 1_800_000_000_000 } },
   move_replica: { kind: 'move_replica', partition: 0, fromNodeId: 'a', toNodeId: 'b' },

@@ -57,6 +57,7 @@ describe('without a word of the user', () => {
       splitSizeBytes: 1024 ** 3,
       model: [],
       previousModel: [],
+      acceptChange: [],
       partitions: 8,
       foldCacheBytes: 64 * 1024 ** 2,
       customerCacheBytes: 32 * 1024 ** 2,

@@ -1,14 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LIMITS } from '../../src/core/limits.js';
-import { type Aggregate, customer, customerModel, defineIndex, z } from '../../src/core/model/index.js';
+import { type Aggregate, customerModel, defineIndex } from '../../src/core/model/index.js';
 import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { FAILED_FOLDS_MAX } from '../../src/service/folds/failed-folds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
 import { aGet, anAppend, anEvent } from '../support/store-requests.js';
-import { waitUntil } from '../support/wait-until.js';
-import { aWallet, paid, paidTwice } from '../support/wallet-model.js';
+import { aWallet, paid } from '../support/wallet-model.js';
 import { type Database, newDatabase, openNode, openShopNode } from './engine.js';
 
 let database: Database;
@@ -36,84 +35,6 @@ async function start(
 }
 
 const status = async () => (await node.admin.describeNode(anyCall)).modelStatus!;
-
-describe('a changed fold', () => {
-  const changed = async () => (await status()).changedFolds;
-  const recorded = (event = 'initial') =>
-    waitUntil(() => JSON.stringify(node.record?.folds ?? []).includes(event), 'the folds are recorded');
-  const withEvents = (events: object) => aWallet({ events });
-  const upcast = (from1: (data: object) => object) =>
-    withEvents({ paid: { ...paid, version: 2, upcast: { 1: from1 } } });
-  const extension = (events: object) => customer.extend({ stateVersion: 1, initial: { total: 0 }, events });
-  const counting = { registered: { fold: () => ({ total: 1 }) } };
-
-  it('is reported after every restart, also if it is undone, until it has a new stateVersion', async () => {
-    await start(aWallet());
-    await recorded();
-    for (let restart = 0; restart < 2; restart++) {
-      await start(withEvents({ paid: paidTwice, tipped: paid }));
-      await recorded('tipped');
-      expect(await changed()).toEqual([
-        { aggregate: 'wallet', stateVersion: 1, isInitialChanged: false, events: ['paid'] },
-      ]);
-      expect(logged).toEqual([expect.stringMatching(/'wallet' was changed.*Raise its stateVersion/)]);
-    }
-    await start(aWallet({ stateVersion: 2, events: { paid: paidTwice } }));
-    expect([await changed(), logged]).toEqual([[], []]);
-    await start(aWallet());
-    expect(await changed()).toMatchObject([{ events: ['paid'] }]);
-    await start(withEvents({ paid, tipped: paidTwice }));
-    expect(await changed()).toMatchObject([{ events: ['paid', 'tipped'] }]);
-  });
-
-  it.for<[string, Aggregate, Aggregate, object[]]>([
-    [
-      'another initial state',
-      aWallet(),
-      aWallet({ initial: { total: 1 } }),
-      [{ isInitialChanged: true, events: [] }],
-    ],
-    ['another upcaster', upcast((data) => data), upcast(() => ({ amount: 1 })), [{ events: ['paid'] }]],
-    [
-      'an event that * has folded',
-      withEvents({ '*': paid }),
-      withEvents({ '*': paid, paid: paidTwice }),
-      [{ events: ['paid'] }],
-    ],
-    [
-      "an extension's own event",
-      extension({ paid }),
-      extension({ paid: paidTwice }),
-      [{ aggregate: 'customer', stateVersion: 1 }],
-    ],
-    [
-      'a new fold on a built-in event',
-      extension({ paid }),
-      extension({ paid, ...counting }),
-      [{ events: ['registered'] }],
-    ],
-    [
-      'no new event, rule or schema',
-      aWallet(),
-      withEvents({ '*': paidTwice, tipped: paid, paid: { ...paid, schema: z.any(), allow: () => true } }),
-      [],
-    ],
-    [
-      'no new event or rule of an extension',
-      extension(counting),
-      extension({ ...counting, paid, 'email-changed': { allow: () => true } }),
-      [],
-    ],
-  ])('includes %s', async ([, before, after, expected]) => {
-    await start(before);
-    await recorded();
-    await start(after);
-    expect(await changed()).toMatchObject(expected);
-    if (expected.length > 0) await recorded('mixed');
-    await start(before);
-    expect(await changed()).toMatchObject(expected);
-  });
-});
 
 describe('a fold that fails', () => {
   const WALLET = { aggregateType: 'wallet' };

@@ -21,7 +21,7 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
     packages: ['currency-codes', 'fastest-levenshtein', 'iso-3166'],
     builtins: true,
   },
-  core: { layers: ['lib'], packages: ['zod'], builtins: false },
+  core: { layers: ['lib'], packages: ['zod', 'acorn'], builtins: false },
   sources: { layers: ['core', 'lib'], packages: ['zod', 'big.js'], builtins: false },
   ports: { layers: ['core'], packages: [], builtins: false },
   codec: { layers: ['core', 'lib'], packages: ['protobufjs'], builtins: true },

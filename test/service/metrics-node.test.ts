@@ -85,7 +85,7 @@ const NUMBERS: Numbers = {
       unreadable: [],
       failedSegments: [],
       faults: [],
-      changedFolds: [],
+      codeFingerprint: 0,
       failedFolds: [],
       loopingFunctions: [],
     },

@@ -88,25 +88,12 @@ it('a rollout in two steps causes warnings, and neither a problem nor an error i
   expect(cluster.nodes.flatMap(({ logger }) => logger.lines).join()).not.toContain('lacks');
 });
 
-it('status names the nodes with a changed fold, also after a split and on a node that has joined since', async () => {
-  const doubling = (stateVersion: number) =>
-    customerModel.withAggregates([aWallet({ stateVersion, events: { paid: paidTwice } })]);
-  const { cluster, node, restart, findings, metrics } = await start(
-    customerModel.withAggregates([aWallet()]),
-  );
-  await restart(doubling(1), 1);
-  expect(await findings()).toEqual(
-    lines(
-      /^warning: on node 1, the fold of aggregate 'wallet' was changed \(event 'paid'\).*Raise its stateVersion/,
-    ),
-  );
-  expect(await metrics(1)).toContain('ringfold_changed_folds 1');
-  await cluster.patiently(() => node(0).admin.splitPartition({ partition: 0, atHash: undefined }));
-  await cluster.add();
-  await cluster.settled();
-  await restart(doubling(1), 0, 1, 2, 3);
-  expect(await findings()).toEqual(lines(/^warning: on nodes 0, 1, 2, 3, the fold/));
-  await restart(doubling(2), 0, 1, 2, 3);
+it('status names the nodes whose folds differ, until all have the same', async () => {
+  const doubling = customerModel.withAggregates([aWallet({ events: { paid: paidTwice } })]);
+  const { restart, findings } = await start(customerModel.withAggregates([aWallet()]));
+  await restart(doubling, 1);
+  expect(await findings()).toEqual(lines(/^warning: the models differ.* on nodes 0, 2; \w+ on node 1/));
+  await restart(doubling, 0, 2);
   expect(await findings()).toEqual([]);
 });
 

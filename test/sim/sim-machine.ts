@@ -42,7 +42,7 @@ export interface SimWorld {
   readonly consumerHistory?: ConsumerHistory;
   readonly watchMachine?: SimNodePorts['watchMachine'];
   /** Returns the model of a node that starts now, if the world changes models. */
-  readonly model?: () => SimNodePorts['model'];
+  readonly model?: (machineName: string) => SimNodePorts['model'];
 }
 
 /** One run of a node's process. */
@@ -80,6 +80,8 @@ export class SimMachine {
   onRefused: () => void = () => undefined;
   /** Its node was removed from the cluster, for good. */
   onRemoved: () => void = () => undefined;
+  /** Set while its node has a model that the cluster should refuse. Any other refusal fails the run. */
+  onModelRefused: (() => void) | undefined;
   private readonly world: SimWorld;
   private readonly random: Prng;
   private process: Process | undefined;
@@ -223,7 +225,7 @@ export class SimMachine {
       founderIds: world.founderIds,
       tuning: world.tuning,
       isAsked: world.isAsked === true,
-      model: world.model?.(),
+      model: world.model?.(name),
       random: chance(),
       store: this.store,
       logFiles: this.store.logFiles(),
@@ -306,6 +308,7 @@ export class SimMachine {
     const isDiskFailure = thrown instanceof RingfoldError && thrown.code === 'STORAGE_FAILED';
     if (isDiskFailure && this.store.hasFailed) this.onDiskFailed();
     else if (thrown instanceof RingfoldError && thrown.code === 'NODE_REMOVED') this.onRemoved();
+    else if (Object(thrown).code === 'INVALID_MODEL' && this.onModelRefused) this.onModelRefused();
     else if (this.isDamage(thrown)) {
       this.crash('its store is damaged');
       this.world.network.time.schedule(RESTART_MS, () => this.start());

@@ -294,7 +294,7 @@ class Simulation {
   private makeMachines(world: SimWorld): SimMachine[] {
     const random = Prng.seeded(this.seed, 3);
     const watchMachine: SimWorld['watchMachine'] = (machine) => this.readings?.watchMachine(machine);
-    const model = () => this.views?.model;
+    const model = (machineName: string) => this.views?.modelOf(machineName);
     return world.nodeIds.map((_nodeId, at) => {
       const skewMs = Math.round((2 * random.float() - 1) * this.profile.clockSkewMsMax);
       const clockRate = 1 + (2 * random.float() - 1) * this.profile.clockDriftMax;

@@ -612,6 +612,7 @@ export function changingViews(profile: FaultProfile): FaultProfile {
   return {
     ...world,
     hasChangingViews: true,
+    featureLevel: FEATURE_LEVEL,
     keyCount: 16,
     operationsBegunMin: 260,
     intervals: { ...world.intervals, disturbMs: 150 },

@@ -44,6 +44,8 @@ export class MemoryNode {
   /** The clock of the current run of its process. */
   clock: StallableClock;
   readonly settings: Partial<RaftNodeSettings>;
+  /** Why the cluster has refused the model of its current run. The test must stop it. */
+  refusedBy: RingfoldError | undefined;
   node: ShopNode;
   /** The rows, below the node. */
   storage: Storage;
@@ -130,14 +132,21 @@ export class MemoryCluster implements AsyncDisposable {
   }
 
   /** Starts one more node: the first founds, the others join. */
-  async add(settings: Partial<RaftNodeSettings> = {}, peerAddress?: string): Promise<MemoryNode> {
+  async add(
+    settings: Partial<RaftNodeSettings> = {},
+    peerAddress?: string,
+    model?: Model,
+  ): Promise<MemoryNode> {
     const store = this.makeStore();
     const own = { ...this.settings, ...settings };
-    const opened = await this.open(store, own, new RecordingLogger(), peerAddress);
+    const opened = await this.open(store, own, new RecordingLogger(), peerAddress, model);
     const added = new MemoryNode(this, store, own, opened);
     this.nodes.push(added);
     await this.startUp(added);
-    await this.until(() => added.node.record !== undefined, 'the new node has its cluster record');
+    await this.until(
+      () => added.node.record !== undefined || added.refusedBy !== undefined,
+      'the new node has its cluster record',
+    );
     return added;
   }
 
@@ -159,6 +168,7 @@ export class MemoryCluster implements AsyncDisposable {
     member.storage = opened.storage;
     member.clock = opened.clock;
     member.isRunning = true;
+    member.refusedBy = undefined;
     await this.startUp(member);
   }
 
@@ -343,8 +353,9 @@ export class MemoryCluster implements AsyncDisposable {
       resolve: async (address) => address,
       makeRing: makeHashringRing,
       onFatal: (error) => {
-        if (error.code !== 'NODE_REMOVED') this.fatal.push(error);
-        else void this.endRemoved(error);
+        if (error.code === 'NODE_REMOVED') void this.endRemoved(error);
+        else if (!error.message.includes('--accept-change')) this.fatal.push(error);
+        else this.nodes.find((member) => member.store === store)!.refusedBy = error;
       },
     };
     const node = await openRaftNode(parts, { ...clusterSettings, join, ...own });

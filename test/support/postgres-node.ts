@@ -5,6 +5,7 @@ import { connectionSettings } from '../../src/adapters/postgres/connection-url.j
 import { PgDatabase } from '../../src/adapters/postgres/pg-database.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
+import { declarationOf } from '../../src/core/model/declare-model.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { PostgresEngine, type PostgresSettings } from '../../src/engines/postgres/postgres-engine.js';
 import { schemaScript } from '../../src/engines/postgres/schema.js';
@@ -111,10 +112,12 @@ export async function openPostgresNodeWith<Features extends NodeFeatures>(
     jobObserver: options.jobObserver,
   };
   const node = await RingfoldNode.open(engine, featureSet, parts, settings);
-  await engine.start(NO_SERVERS).catch(async (error: unknown) => {
-    await node.close();
-    throw error;
-  });
+  await engine
+    .start(NO_SERVERS, declarationOf(parts.model, options.settings?.acceptChange))
+    .catch(async (error: unknown) => {
+      await node.close();
+      throw error;
+    });
   engine.start = async () => undefined;
   return node;
 }

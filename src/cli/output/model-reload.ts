@@ -7,14 +7,11 @@ import { nodeJson } from './node-banner.js';
 
 /** Prints what `start --watch` has done about a changed file. */
 export async function printReload(session: Session, reload: ModelReload, node: RunningNode): Promise<void> {
-  const { out, settings, colours } = session;
+  const { out, settings } = session;
   if ('failure' in reload)
     return await warn(session, `the node keeps its old model: ${reload.failure.message}`);
   const { changes, staleFiles } = reload;
-  const hint = changes.some(({ kind }) => kind === 'state-version-raised')
-    ? ''
-    : colours.dim(' If you changed a fold, raise its stateVersion.');
-  await out.line(settings.json ? nodeJson(node) : `Restarted with the new model.${hint}`);
+  await out.line(settings.json ? nodeJson(node) : 'Restarted with the new model.');
   for (const change of changes.filter(isLoss)) await warn(session, changeText(change));
   for (const path of staleFiles)
     await warn(session, `${path} was not loaded again. To use its change, stop the node and start it again`);

@@ -49,7 +49,6 @@ export type FindingKind =
   | 'model_rollout'
   | 'model_unreadable'
   | 'model_failing'
-  | 'fold_changed'
   | 'fold_failed'
   | 'function_looping'
   | 'customer_replaced'

@@ -1,6 +1,7 @@
-import type { UnreadableData } from '../../core/cluster-admin.js';
-import { changedFoldText, failedFoldText, loopingFunctionText } from '../../core/fold-problems.js';
+import type { ModelStatus, UnreadableData } from '../../core/cluster-admin.js';
+import { failedFoldText, loopingFunctionText } from '../../core/fold-problems.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { fingerprintOf } from '../../core/model/fingerprint.js';
 import { gapsText, lossesText, type ModelSummary } from '../../core/model/model-summary.js';
 import { shortId } from '../../core/short-id.js';
 import { counted, printable } from '../../lib/text/printable.js';
@@ -54,10 +55,14 @@ function lacking(members: Members, name: NameNodes): Finding[] {
 function differing(members: Members, name: NameNodes): Finding[] {
   return [...Map.groupBy(members, (view) => statusOf(view).hasPrevious).values()].flatMap(
     (inStep): Finding[] => {
-      const groups = [...Map.groupBy(inStep, (view) => statusOf(view).fingerprint)];
+      // A node of the previous release names no code.
+      const namesCode = inStep.every((view) => statusOf(view).codeFingerprint > 0);
+      const nameOf = ({ fingerprint, codeFingerprint }: ModelStatus) =>
+        namesCode ? fingerprintOf(fingerprint, codeFingerprint) : fingerprint;
+      const groups = [...Map.groupBy(inStep, (view) => nameOf(statusOf(view)))];
       if (groups.length < 2) return [];
       const models = groups.map(([fingerprint, some]) => `${fingerprint} on ${name(some)}`).join('; ');
-      const message = `the models differ, such as in rules, masks or retention: ${models}. Give all nodes the same model files`;
+      const message = `the models differ, such as in folds, rules, masks or retention: ${models}. Give all nodes the same model files`;
       return [{ severity: 'warning', kind: 'models_differ', message }];
     },
   );
@@ -146,9 +151,8 @@ function failedSegments(members: Members, name: NameNodes): Finding[] {
 /** These are warnings, because their remedy is a rolling restart, which waits until no problem is left. */
 function folds(members: Members, name: NameNodes): Finding[] {
   const reports = members.flatMap((view) => {
-    const { changedFolds, failedFolds, loopingFunctions } = statusOf(view);
+    const { failedFolds, loopingFunctions } = statusOf(view);
     return [
-      ...changedFolds.map((fold) => ({ view, kind: 'fold_changed' as const, text: changedFoldText(fold) })),
       ...failedFolds.map((fold) => ({ view, kind: 'fold_failed' as const, text: failedFoldText(fold) })),
       ...loopingFunctions.map((loop) => ({
         view,

@@ -6,7 +6,7 @@ import type {
 } from '../../core/backup-admin.js';
 import { decodeOrigin, encodeOrigin } from '../origin.js';
 import { callCodec, checked, EMPTY, each, plain, reshaped, v1 } from '../plain.js';
-import { decodeFolds, encodeFolds } from '../recorded-folds.js';
+import { recordedModelJson } from '../recorded-model.js';
 import { accountsFromWire, accountsToWire } from './access.js';
 import { checkPartition } from './admin-requests.js';
 
@@ -18,7 +18,7 @@ export const beginBackupCodec = callCodec<BeginBackupRequest, BackupMoment>(
       fromWire: (accounts) => accountsFromWire({ accounts }),
     },
     origins: each({ toWire: encodeOrigin, fromWire: decodeOrigin }),
-    folds: each({ toWire: encodeFolds, fromWire: decodeFolds }),
+    recordedModel: recordedModelJson,
   }),
 );
 

@@ -3,13 +3,22 @@ import type { AccessCommand } from '../access/access-admin.js';
 import { addableAccounts, changedAccounts, restoredAccounts } from '../access/change-accounts.js';
 import { changedSessions, endsAllSessions, type SessionCommand } from '../access/session-record.js';
 import { RingfoldError } from '../errors.js';
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import { equalKeyRanges } from '../key-range.js';
 import { shortId } from '../short-id.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
 import { whatIsWrongWith } from './check-command.js';
 import type { ClusterRecord, Member, MemberStatus } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
-import { hasNewFolds, withNewFolds } from './recorded-folds.js';
+import {
+  isSameModel,
+  type ModelDeclaration,
+  NO_MODEL,
+  refusalOf,
+  withAgreedGuards,
+  withDeclaration,
+  withRestoredDefinitions,
+} from './recorded-model.js';
 
 /** From this level on, a restore adds the backup's accounts. Older logs are replayed, and must give the same record. */
 const ADDED_ACCOUNTS_LEVEL = 12;
@@ -50,8 +59,11 @@ function changeOf(record: ClusterRecord | undefined, command: ClusterCommand, in
   }
   if (record === undefined) return refusal(`\`${command.kind}\` came before the cluster was founded`);
   switch (command.kind) {
-    case 'join':
-      return joined(record, command.member, index);
+    case 'join': {
+      const next = joined(record, command.member, index);
+      if (next instanceof RingfoldError || command.model === undefined) return next;
+      return withModel(next, command.member.nodeId, command.model, index);
+    }
     case 'update_member':
       return updated(record, command.member, index);
     case 'set_replication_factor':
@@ -69,9 +81,10 @@ function changeOf(record: ClusterRecord | undefined, command: ClusterCommand, in
       return withRestore(record, command, index);
     case 'record_backup':
       return { ...record, index, lastBackup: command.backup };
+    case 'declare_model':
+      return withModel(record, command.nodeId, command.model, index);
     case 'record_folds':
-      if (!hasNewFolds(record.folds ?? [], command.folds)) return record;
-      return { ...record, index, folds: withNewFolds(record.folds ?? [], command.folds) };
+      return record;
     case 'change_access':
       return withAccess(record, command, index);
     case 'set_session_key':
@@ -136,6 +149,15 @@ function withFeatureLevel(record: ClusterRecord, featureLevel: number, index: nu
   return tooOldMember === undefined ? { ...record, index, featureLevel } : tooOld(tooOldMember, featureLevel);
 }
 
+function withModel(record: ClusterRecord, nodeId: string, declared: ModelDeclaration, index: number): Change {
+  if (record.featureLevel < FEATURE_LEVELS.recordedModel) return record;
+  const before = record.model ?? NO_MODEL;
+  const refused = refusalOf(before, declared);
+  if (refused !== undefined) return refused;
+  const model = withAgreedGuards(withDeclaration(before, nodeId, declared), record.members);
+  return isSameModel(before, model) ? record : { ...record, index, model };
+}
+
 function withAccess(record: ClusterRecord, command: AccessCommand, index: number): Change {
   try {
     const accounts = changedAccounts(record.accounts, command);
@@ -155,7 +177,7 @@ function withSessions(record: ClusterRecord, command: SessionCommand, index: num
 
 function withRestore(
   record: ClusterRecord,
-  { restoreId, atMs, origins, folds, accounts: given }: Extract<ClusterCommand, { kind: 'finish_restore' }>,
+  { restoreId, atMs, origins, model, accounts: given }: Extract<ClusterCommand, { kind: 'finish_restore' }>,
   index: number,
 ): Change {
   if (record.restore?.restoreId === restoreId) return record;
@@ -165,21 +187,23 @@ function withRestore(
     const added = mayAdd ? addableAccounts(record.accounts, given) : [];
     const accounts = hasTakenAccounts ? restoredAccounts(given) : [...record.accounts, ...added].sort(byName);
     // Restored accounts must not revive sessions. The next sign-in creates a new key.
-    const { sessions: _sessions, folds: _folds, ...kept } = record;
+    const { sessions: _sessions, ...kept } = record;
     const restore = {
       restoreId,
       atMs,
       hasTakenAccounts,
       ...(added.length > 0 && { addedAccounts: added.map(({ name }) => name) }),
     };
-    return { ...kept, index, accounts, origins, restore, ...(folds.length > 0 && { folds }) };
+    const restored = { ...kept, index, accounts, origins, restore };
+    if (model === undefined || record.featureLevel < FEATURE_LEVELS.recordedModel) return restored;
+    return { ...restored, model: withRestoredDefinitions(record.model ?? NO_MODEL, model.definitions) };
   } catch (thrown) {
     if (thrown instanceof RingfoldError) return thrown;
     throw thrown;
   }
 }
 
-type StatusCommand = Extract<ClusterCommand, { readonly nodeId: string }>;
+type StatusCommand = Exclude<Extract<ClusterCommand, { readonly nodeId: string }>, { kind: 'declare_model' }>;
 
 function withStatus(record: ClusterRecord, command: StatusCommand, index: number): Change {
   const member = memberOf(record, command.nodeId);

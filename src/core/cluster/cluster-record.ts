@@ -10,7 +10,7 @@
 import type { Account } from '../access/account.js';
 import type { SessionRecord } from '../access/session-record.js';
 import type { KeyRange } from '../key-range.js';
-import type { RecordedFolds } from './recorded-folds.js';
+import type { RecordedModel } from './recorded-model.js';
 import type { Origin } from './restore-origins.js';
 
 /**
@@ -115,8 +115,8 @@ export interface ClusterRecord {
   readonly recoveredFromIds?: readonly string[];
   /** The restore that has filled the cluster. */
   readonly restore?: FinishedRestore;
-  /** The folds of the users' aggregates, the oldest first. Absent until a node runs a model with such folds. */
-  readonly folds?: readonly RecordedFolds[];
+  /** Absent until a node runs a model of an author. */
+  readonly model?: RecordedModel;
 }
 
 /** Returns the clusters whose data this one carries on, the newest first. Their clients may move to it. */

@@ -2,7 +2,7 @@ import type { AccessCommand } from '../access/access-admin.js';
 import type { Account } from '../access/account.js';
 import type { SessionCommand } from '../access/session-record.js';
 import type { MemberAddresses, RecordedBackup, ReplicaMove } from './cluster-record.js';
-import type { RecordedFolds } from './recorded-folds.js';
+import type { ModelDeclaration, RecordedModel } from './recorded-model.js';
 import type { Origin } from './restore-origins.js';
 
 /** Limits of the cluster record. A command that exceeds one is refused. */
@@ -50,8 +50,8 @@ export type ClusterCommand =
       readonly featureLevel: number;
       readonly member: MemberProfile;
     }
-  /** Acts as `update_member` for an existing member. */
-  | { readonly kind: 'join'; readonly member: MemberProfile }
+  /** Acts as `update_member` for an existing member. It is refused if `declare_model` would be. */
+  | { readonly kind: 'join'; readonly member: MemberProfile; readonly model?: ModelDeclaration }
   | { readonly kind: 'update_member'; readonly member: MemberProfile }
   /** Moves the node's replicas elsewhere. The node is removed afterwards. */
   | { readonly kind: 'drain'; readonly nodeId: string }
@@ -78,15 +78,17 @@ export type ClusterCommand =
       readonly atMs: number;
       readonly accounts: readonly Account[];
       readonly origins: readonly Origin[];
-      /** The folds that have made the states of the restored truncated streams. */
-      readonly folds: readonly RecordedFolds[];
+      /** Its definitions have made the restored views and truncated streams. */
+      readonly model?: RecordedModel;
     }
   /**
    * Replaces the last recorded backup even if that has a later time, so that a clock that was once ahead cannot hide
    * later backups.
    */
   | { readonly kind: 'record_backup'; readonly backup: RecordedBackup }
-  /** Adds the state versions, events and changes of a node's model that the record lacks. */
-  | { readonly kind: 'record_folds'; readonly folds: readonly RecordedFolds[] }
+  /** Adds a node's model to the record, or refuses it. */
+  | { readonly kind: 'declare_model'; readonly nodeId: string; readonly model: ModelDeclaration }
+  /** Nodes below feature level 13 propose it, and old logs have it. It has no effect. */
+  | { readonly kind: 'record_folds' }
   | ({ readonly kind: 'change_access' } & AccessCommand)
   | SessionCommand;

@@ -15,7 +15,9 @@ export interface Aggregate {
   /** Set by the node if it guards the folds against loops. See `LoopGuard.batch`. */
   readonly batch?: <Result>(work: () => Result) => Result;
   /** Absent for a built-in aggregate. */
-  readonly foldFingerprints?: FoldFingerprints;
+  readonly code?: StateCode;
+  /** Identifies `code`, and the model's files if it has any. A stored state with another one is folded again. */
+  readonly codeFingerprint?: number;
   /** The most events between two stored folded states. */
   readonly snapshotEvery: number;
   /** Undefined if masked accounts see everything. */
@@ -70,12 +72,8 @@ export interface Aggregate {
   newest(type: string, version: number, data: unknown): { version: number; data: unknown };
 }
 
-export interface FoldFingerprints {
-  /** The fingerprint of the initial state. */
-  readonly initial: string;
-  /** The fingerprint of each event's fold and upcasters. The type `*` stands for all unlisted events. */
-  readonly events: readonly { readonly type: string; readonly fingerprint: string }[];
-}
+/** The author's functions and values that make an aggregate's states, by the names that messages use. */
+export type StateCode = Readonly<Record<string, unknown>>;
 
 /** Whose state is folded: one customer's, or that of the customer's whole person. */
 export interface StateOwner {

@@ -1,6 +1,6 @@
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { jsonPath } from '../../lib/json/json-path.js';
-import type { Aggregate, FoldFingerprints, ReadAggregates } from './aggregate.js';
+import type { Aggregate, ReadAggregates, StateCode } from './aggregate.js';
 import type {
   AggregateDefinition,
   AppendableEvent,
@@ -14,13 +14,13 @@ import { type CheckedDefinition, checkDefinition } from './check-definition.js';
 import { checkEvent } from './check-event.js';
 import { upgradeFailed } from './fold-errors.js';
 import { foldEvent } from './fold-event.js';
-import { fingerprintsOfDefinition } from './fold-fingerprints.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
 import type { KnownEvents } from './known-events.js';
 import { defaultVersionsOf, isNewest, knownEvent, newestShape, rulesOf } from './known-events.js';
 import type { KeepLiterals } from './literal-inference.js';
 import { checkMaskedFields } from './mask-fields.js';
+import { codeFingerprintOf, codeOfDefinition } from './state-code.js';
 
 /**
  * Defines a kind of aggregate: which events it has, and how they fold into its state. The types of states
@@ -57,7 +57,7 @@ export function defineAggregate<
     const schemas = new Map(events.map(([type, { schema }]) => [type, schema]));
     checkMaskedFields(`aggregate '${checked.type}'`, checked.masks, definition.initial, schemas);
   }
-  return aggregateOf(checked, new FoldGuard(), fingerprintsOfDefinition(checked));
+  return aggregateOf(checked, new FoldGuard(), codeOfDefinition(checked));
 }
 
 /**
@@ -86,7 +86,7 @@ export function checkBuiltIn(definition: { readonly stateVersion: number }): Che
 export function aggregateOf<Defined extends Aggregate>(
   definition: CheckedDefinition,
   guard: KnownEvents['guard'],
-  foldFingerprints?: FoldFingerprints,
+  code?: StateCode,
 ): Defined {
   const { stateVersion, snapshotEvery, retain, upgradeState, initial, events: checked } = definition;
   const events = { ...checked, guard };
@@ -98,7 +98,7 @@ export function aggregateOf<Defined extends Aggregate>(
     masks: definition.masks,
     ...(definition.merge && { merge: true }),
     ...(retain && { retain }),
-    ...(foldFingerprints && { foldFingerprints }),
+    ...(code && { code, codeFingerprint: codeFingerprintOf(code) }),
     ...(upgradeState && {
       upgradeState: (state: unknown, fromVersion: number) =>
         upgradedState(definition.type, upgradeState, state, fromVersion),

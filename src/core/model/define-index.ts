@@ -7,8 +7,7 @@ import type { EventTypeOf, StateOf, StoredEventOf } from './aggregate-definition
 import { BUILT_IN_STATE_VERSIONS_FROM, isExtension } from './built-in-versions.js';
 import { flag, integer, invalidModel, name, object, onlyFields, show, VERSION_MAX } from './check-fields.js';
 import { chosenEvents } from './event-type-selection.js';
-import { fingerprintOf } from './fingerprint.js';
-import { fingerprintOfCode } from './fold-fingerprints.js';
+import { fingerprintOf, fingerprintOfCode } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
 import { checkKey, selectKeys } from './ordered-key.js';
 import { type CalledFor, derivedFailure, eventContext } from './view-failure.js';
@@ -189,6 +188,9 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     eventTypes: eventKeys === undefined && aggregate.retain !== undefined ? new Set() : eventTypes,
     isRetainedOnly: flag(where, 'retainedOnly', fields.retainedOnly),
     fingerprint,
+    ...(!isBuiltIn && {
+      code: { aggregateType, [functionName]: derive, normalize, events: [...eventTypes].sort() },
+    }),
     keysOf: (state, customerId) =>
       eventKeys === undefined
         ? keysFor(state, keysOfState, () => ({

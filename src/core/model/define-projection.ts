@@ -152,6 +152,13 @@ function define(definition: unknown): DefinedProjection<unknown> {
       functions.add,
       functions.merge,
     ),
+    code: {
+      aggregateType: aggregate.type,
+      events: [...eventTypes].sort(),
+      initial,
+      expiresAfterMs,
+      ...functions,
+    },
     isByCustomer: functions.key === undefined,
     ...guarded({ ...identity, version }, functions),
   };

@@ -5,11 +5,11 @@ import type { CheckedDefinition } from './check-definition.js';
 import { type CheckedExtension, checkExtension } from './check-extension.js';
 import { aggregateOf, checkBuiltIn } from './define-aggregate.js';
 import type { ExtensibleAggregate } from './extension.js';
-import { fingerprintsOfExtension } from './fold-fingerprints.js';
 import { FoldGuard } from './fold-guard.js';
 import { isPlainObject } from './json.js';
 import { isJsonObject, isSameJson, type JsonObject } from './json-value.js';
 import type { KnownEvent } from './known-events.js';
+import { codeOfExtension } from './state-code.js';
 
 type Extensible<Type extends string, State, Schemas extends Record<string, unknown>> = ExtensibleAggregate<
   Type,
@@ -30,11 +30,7 @@ export function defineExtensible<const Type extends string, State, Schemas exten
 
 function extended(builtIn: CheckedDefinition, builtInFold: Aggregate['fold'], extension: unknown): Aggregate {
   const added = checkExtension(builtIn, extension);
-  const aggregate = aggregateOf(
-    combined(builtIn, added),
-    new FoldGuard(),
-    fingerprintsOfExtension(builtIn, added),
-  );
+  const aggregate = aggregateOf(combined(builtIn, added), new FoldGuard(), codeOfExtension(builtIn, added));
   const authorFold = aggregate.fold;
   const foldedByAuthor = new Set(added.events.flatMap(({ type, fold }) => (fold ? type : [])));
   const fold: Aggregate['fold'] = (state, event) => {

@@ -6,6 +6,7 @@ import type { Masks } from './mask.js';
 import type { Model } from './model.js';
 import { readNames } from './reads.js';
 import type { Stage } from './stage.js';
+import { modelCodeFingerprint } from './state-code.js';
 import type { Index, Projection } from './view-types.js';
 
 /** A model without its code, as JSON. Nodes send it to `ringfold rehearse`, so fields may be added but not changed. */
@@ -22,6 +23,7 @@ export interface RunningModel {
 export interface AggregateOutline {
   readonly type: string;
   readonly stateVersion: number;
+  readonly codeFingerprint?: number | undefined;
   readonly initial: unknown;
   readonly merge: boolean;
   readonly retain?: Retain | undefined;
@@ -72,6 +74,7 @@ export function outlineOf(
     return {
       type,
       stateVersion,
+      codeFingerprint: aggregate.codeFingerprint,
       initial,
       merge,
       retain,
@@ -98,7 +101,8 @@ export function foldingFingerprint(outline: ModelOutline): string {
     retain,
     events.map((event) => [event.type, event.version]).sort(),
   ]);
-  return fingerprintOf(versions.sort());
+  const code = modelCodeFingerprint(outline);
+  return code === 0 ? fingerprintOf(versions.sort()) : fingerprintOf(versions.sort(), code);
 }
 
 function eventsOf(aggregate: Aggregate): EventOutline[] {

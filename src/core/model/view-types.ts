@@ -39,11 +39,10 @@ interface Derived {
   readonly needsExtension?: boolean;
   /** The only event types that affect it. Empty means all. */
   readonly eventTypes: ReadonlySet<string>;
-  /**
-   * A hash of its functions and options. A different hash under the same version means that the author changed the
-   * definition without raising the version, so the stored rows may be wrong.
-   */
+  /** A hash of the text of its functions and options, which its checkpoints keep. See `partition/views/changed-views.ts`. */
   readonly fingerprint: string;
+  /** The author's functions, and the options that change the rows. Absent for a built-in view. */
+  readonly code?: Readonly<Record<string, unknown>>;
   /** Its author accepts that a build counts only the events that retention has left. */
   readonly isRetainedOnly?: boolean;
   /**

@@ -48,6 +48,11 @@ export class PostgresCatalog implements Catalog {
     return this.highestLevel;
   }
 
+  /** It is known before the node is a member. */
+  get recordedModel(): ClusterRecord['model'] {
+    return this.stored.record.model;
+  }
+
   /** The mark of the stored record that this node knows. */
   get mark(): number {
     return this.stored.mark;

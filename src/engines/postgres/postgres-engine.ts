@@ -13,6 +13,7 @@
 import { applyClusterCommand } from '../../core/cluster/apply-command.js';
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
+import { type ModelDeclaration, NO_MODEL, refusalOf } from '../../core/cluster/recorded-model.js';
 import type { MakeRing } from '../../core/cluster/ring.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../core/feature-levels.js';
@@ -261,7 +262,9 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   }
 
   /** Joins the cluster, and takes this node's partitions. @throws INVALID_MODEL, and the errors of `create` */
-  async start({ client, control }: ServiceAddresses): Promise<void> {
+  async start({ client, control }: ServiceAddresses, model: ModelDeclaration): Promise<void> {
+    const refusal = refusalOf(this.catalog.recordedModel ?? NO_MODEL, model);
+    if (refusal !== undefined) throw refusal;
     const { nodeId, tables, catalog, ownership, owned, peers: members, transport, parts, settings } = this;
     assert(owned !== undefined, 'the engine is opened before it is started');
     const { database } = parts;

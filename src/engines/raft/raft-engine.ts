@@ -9,6 +9,7 @@
 
 import type { Founding } from '../../codec/rows.js';
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
+import type { ModelDeclaration } from '../../core/cluster/recorded-model.js';
 import { RingfoldError } from '../../core/errors.js';
 import { PREVIOUS_LEVEL } from '../../core/feature-levels.js';
 import { summaryOf } from '../../core/model/model-summary.js';
@@ -391,7 +392,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     return this.member.refuseDuplicateNode();
   }
 
-  async start(addresses: ServiceAddresses): Promise<void> {
+  async start(addresses: ServiceAddresses, model: ModelDeclaration): Promise<void> {
     const { transport, membership, member } = this;
     await transport.start(this.service);
     this.callGate.start();
@@ -411,7 +412,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     for (const ticker of this.tickers) ticker.start();
     this.groups.spread.start();
     this.eraseSchedule.start();
-    member.joinIfNeeded();
+    member.joinIfNeeded(model);
   }
 
   async handOver(withinMs: number): Promise<void> {

@@ -1,5 +1,6 @@
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { EventOf } from '../../core/model/aggregate-definition.js';
 import { BUILT_IN_FOLDS_VERSION } from '../../core/model/built-in-versions.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
@@ -77,16 +78,18 @@ export class DefinitionStore {
   private readonly streams: ReservedStreams;
   private readonly model: Model;
   private readonly clock: Clock;
-  private readonly catalog: Pick<Catalog, 'record'>;
+  private readonly catalog: Pick<Catalog, 'record' | 'featureLevel'>;
   private upgrading: Promise<Definitions> | undefined;
   private readonly listeners = new Set<() => void>();
   private version: { revision: number; stateVersion: number; sessionToken: string } | undefined;
+  /** Whether `latest` was read at a level at which segments follow the model's code. */
+  #followsCode = false;
   private lastRead: Promise<unknown> = Promise.resolve();
   private nextRead: Promise<Definitions> | undefined;
 
   constructor(
     { streams, model, clock }: { streams: ReservedStreams; model: Model; clock: Clock },
-    catalog: Pick<Catalog, 'record'>,
+    catalog: Pick<Catalog, 'record' | 'featureLevel'>,
   ) {
     this.catalog = catalog;
     this.streams = streams;
@@ -211,15 +214,18 @@ export class DefinitionStore {
   private async read(): Promise<Definitions> {
     const { model } = this;
     const stream = { customerId: DEFINITIONS_ID, aggregateType: segmentDefinitions.type };
+    // A node of the previous release would take the code's fingerprint for another model, and build again.
+    const followsCode = this.catalog.featureLevel >= FEATURE_LEVELS.recordedModel;
+    const notModifiedSince = followsCode === this.#followsCode ? this.version : undefined;
     const found = await this.streams.calls.get(
-      { ...stream, notModifiedSince: this.version, consistency: 'linearizable', sessionToken: '' },
+      { ...stream, notModifiedSince, consistency: 'linearizable', sessionToken: '' },
       this.ownContext(),
     );
     if (found.status !== 'found') return this.latest;
     const { revision, stateVersion, sessionToken } = found;
     const stored = stateOf(segmentDefinitions, found).segments;
     const segments = stored.map((one) => ({ ...one, ...fitOf(one, model, model.previous) })).sort(byName);
-    const modelFingerprint = modelFingerprintOf(model);
+    const modelFingerprint = modelFingerprintOf(model, followsCode);
     const predicates = segments.flatMap(({ predicate }) =>
       predicate instanceof RingfoldError ? [] : predicate,
     );
@@ -228,6 +234,7 @@ export class DefinitionStore {
     const additiveTypes = new Set(leaves.filter(isAdditive).map(({ aggregate }) => aggregate.type));
     const isRelevant = relevanceOf(predicates, model);
     this.latest = { revision, segments, leaves, aggregateTypes, additiveTypes, modelFingerprint, isRelevant };
+    this.#followsCode = followsCode;
     this.version = { revision, stateVersion, sessionToken };
     for (const listener of this.listeners) listener();
     return this.latest;
@@ -240,8 +247,9 @@ export function isInEffect(segment: Definition | undefined, condition: string): 
 }
 
 /** Checkpoints store this value, and another one builds all segments again. So the constant `true` must stay. */
-function modelFingerprintOf(model: Model): string {
-  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outlineOf(model)), true, BUILT_IN_FOLDS_VERSION);
+function modelFingerprintOf(model: Model, followsCode: boolean): string {
+  const outline = outlineOf(model).map((one) => (followsCode ? one : { ...one, codeFingerprint: undefined }));
+  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outline), true, BUILT_IN_FOLDS_VERSION);
 }
 
 function checkName(name: string): void {

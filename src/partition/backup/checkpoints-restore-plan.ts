@@ -1,6 +1,8 @@
 /** Decides what a restore makes of the views and consumers that the parts of a backup list. */
+
 import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { joinClaims } from '../../core/consumer-filter.js';
+import type { RecordedDefinition } from '../../core/cluster/recorded-model.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { definedFingerprint, isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';
@@ -33,6 +35,10 @@ export interface CheckpointsPlanOptions {
   readonly earlierParts?: readonly ListedPart[] | undefined;
   /** The views of the target's model. */
   readonly views: readonly CheckpointDefinition[];
+  /** The views that the target defines anew, under the same version. They are built again. */
+  readonly changedViewIds?: readonly string[] | undefined;
+  /** What the backup's cluster has recorded of the other views. */
+  readonly definitions?: readonly RecordedDefinition[] | undefined;
 }
 
 /** What becomes of a view whose rows are in the backup. */
@@ -123,13 +129,15 @@ export class CheckpointsPlan {
   }
 
   #continues(checkpoint: BackedUpCheckpoint, view: CheckpointDefinition): boolean {
-    return fits(checkpoint, view) && !this.#partlyDropped.has(view.id);
+    const isChanged = this.options.changedViewIds?.includes(view.id);
+    return fits(checkpoint, view) && !isChanged && !this.#partlyDropped.has(view.id);
   }
 
   private fateOf(held: readonly BackedUpCheckpoint[]): ViewFate {
     const { id } = held[0]!;
     const view = this.views.find((one) => one.id === id);
     if (view === undefined || !held.every((checkpoint) => fits(checkpoint, view))) return 'rebuilt';
+    if (this.options.changedViewIds?.includes(id)) return 'rebuilt';
     if (this.#partlyDropped.has(id)) return 'partlyDropped';
     const { earlierParts } = this.options;
     if (earlierParts !== undefined) {
@@ -140,7 +148,11 @@ export class CheckpointsPlan {
     }
     if (!this.targetViews.has(id)) return 'missing';
     const isBuiltIn = Number(id.slice(id.lastIndexOf('/') + 1)) >= BUILT_IN_STATE_VERSIONS_FROM;
-    const isSame = isBuiltIn || held.every((one) => definedFingerprint(one) === view.fingerprint);
+    const texts = [
+      view.fingerprint,
+      ...(this.options.definitions?.find((one) => one.id === id)?.texts ?? []),
+    ];
+    const isSame = isBuiltIn || held.every((one) => texts.includes(definedFingerprint(one)));
     return isSame ? 'restored' : 'redefined';
   }
 

@@ -1,4 +1,5 @@
 import { encodeCachedState } from '../../codec/rows.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
 import type { FoldedState } from '../../core/stream/records.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Job } from '../jobs.js';
@@ -8,7 +9,7 @@ import { withRows } from '../rows/prefetch-rows.js';
 
 interface OfferedState {
   address: CustomerAddress;
-  aggregateType: string;
+  aggregate: Aggregate;
   folded: FoldedState;
   /** The applied index at which the stream still had the folded events. */
   readAtIndex: number;
@@ -35,7 +36,7 @@ export class FoldedStatesJob implements Job {
   offer(state: OfferedState): void {
     if (this.waiting.size >= WAITING_MAX || this.waitingBytes >= WAITING_BYTES_MAX) return;
     this.waitingBytes += state.folded.state.length;
-    this.waiting.set(`${state.aggregateType}\0${state.address.customerId}`, state);
+    this.waiting.set(`${state.aggregate.type}\0${state.address.customerId}`, state);
     this.offered.ring();
   }
 
@@ -65,10 +66,13 @@ export class FoldedStatesJob implements Job {
 function write(scope: PartitionScope, states: readonly OfferedState[]): Promise<void> {
   return scope.write(
     (batch) => {
-      for (const { address, aggregateType, folded } of states) {
+      for (const { address, aggregate, folded } of states) {
         // Retention may have truncated the stream past this state, and erased it already.
-        if ((scope.head(address, aggregateType)?.firstRevision ?? 0) > folded.revision) continue;
-        batch.put(scope.keys.foldedState(address, aggregateType), encodeCachedState(folded));
+        if ((scope.head(address, aggregate.type)?.firstRevision ?? 0) > folded.revision) continue;
+        batch.put(
+          scope.keys.foldedState(address, aggregate.type),
+          encodeCachedState(folded, aggregate.codeFingerprint),
+        );
       }
     },
     Math.min(...states.map(({ readAtIndex }) => readAtIndex)),

@@ -416,7 +416,7 @@ export class Lookups {
 
   private storedState(address: CustomerAddress, aggregate: Aggregate): FoldedState | undefined {
     const row = this.copy.storage.getSync(this.copy.keys.foldedState(address, aggregate.type));
-    return row === undefined ? undefined : decodeCachedState(row);
+    return row === undefined ? undefined : decodeCachedState(row, aggregate.codeFingerprint);
   }
 
   private finish(
@@ -472,7 +472,7 @@ export class Lookups {
     if (events >= aggregate.snapshotEvery)
       this.foldedStates?.offer({
         address,
-        aggregateType: aggregate.type,
+        aggregate,
         folded,
         readAtIndex: this.copy.log.appliedIndex,
       });

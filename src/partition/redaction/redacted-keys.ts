@@ -21,7 +21,7 @@ import { readStream } from '../read/stream-reader.js';
 import { inNewestVersion, stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
-import { mixesAmounts } from '../views/changed-amounts.js';
+import { mixesAmounts } from '../views/changed-views.js';
 import { idOf, type ViewEnvironment } from '../views/derive-step.js';
 import { customerPart } from '../write/checkpoint-changes.js';
 
@@ -37,13 +37,13 @@ interface RedactedStream {
  */
 export async function redactedKeys(
   scope: PartitionScope,
-  { model }: ViewEnvironment,
+  { model, catalog }: ViewEnvironment,
   records: readonly CheckpointRecord[],
   stream: RedactedStream,
   redaction: Redaction,
 ): Promise<RedactEntry['indexes']> {
   const keysBy = (folding: Model, some: readonly CheckpointRecord[]) =>
-    keysUnder(scope, folding, some, stream, redaction);
+    keysUnder(scope, { model: folding, catalog }, some, stream, redaction);
   // In a rollout, the previous model gives the keys of its indexes, unless the stream has events of the second step.
   const { previous } = model;
   const done = previous === undefined ? [] : await keysBy(previous, records).catch(noneIfOutdated);
@@ -58,7 +58,7 @@ function noneIfOutdated(thrown: unknown): RedactEntry['indexes'] {
 
 async function keysUnder(
   scope: PartitionScope,
-  model: Model,
+  { model, catalog }: Pick<ViewEnvironment, 'model' | 'catalog'>,
   records: readonly CheckpointRecord[],
   { address, head }: RedactedStream,
   redaction: Redaction,
@@ -67,7 +67,7 @@ async function keysUnder(
   const { customerId } = address;
   const checkpoints = new Map(records.map(({ id, number }) => [id, number]));
   const isStored = (index: Index) =>
-    records.some((record) => record.id === idOf(index) && !mixesAmounts(index, record));
+    records.some((record) => record.id === idOf(index) && !mixesAmounts(index, record, { catalog }));
   const indexes = model.indexes.filter(
     (index) => index.aggregateType === aggregateType && !isOutgoing(model, index) && isStored(index),
   );

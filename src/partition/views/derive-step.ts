@@ -13,6 +13,7 @@ import { type CheckpointDefinition, hasSharedTotals } from '../../core/stream/ch
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
 import type { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import type { Catalog } from '../../ports/engine.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import { wasCountedBefore } from '../history/counted-before.js';
 import type { PartitionScope } from '../partition-scope.js';
@@ -39,6 +40,9 @@ export type Derived = Index | Projection;
 /** What the views of all partitions on a node share. */
 export interface ViewEnvironment {
   model: Model;
+  catalog: Pick<Catalog, 'record'>;
+  /** Its check throws until the cluster has admitted the model. */
+  admission: { check(): void };
   viewVersions: ViewVersions;
   /** The time between two rounds of updating the views. */
   deriveIntervalMs: number;

@@ -4,19 +4,14 @@ import { beginsUnasked, isBuiltInViewVersion } from '../../core/model/built-in-v
 import { viewsOf } from '../../core/model/rollout.js';
 import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { Projection } from '../../core/model/view-types.js';
-import {
-  type CheckpointRecord,
-  definedFingerprint,
-  hasKeyRows,
-  isPartial,
-} from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, hasKeyRows, isPartial } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
 import { within } from '../../ports/clock.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
-import { whyChanged } from './changed-amounts.js';
+import { hasChanged, whyChanged } from './changed-views.js';
 import { type DeriveContext, type Derived, idOf, takes, type ViewEnvironment } from './derive-step.js';
 import { ExpiredSweep } from './expired-sweep.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
@@ -304,6 +299,7 @@ export class Deriver implements EagerViews {
   /** Undefined if the tracks must be loaded. @throws if the deriver has ended */
   #loadedTracks(): Track[] | undefined {
     this.scope.check();
+    this.environment.admission.check();
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the views are being loaded again; try again');
     // Unloading restarts a load in progress, so a steady stream of queries would never let it end.
     if (this.tracks !== undefined && this.loadedRevision !== this.environment.viewVersions.revision)
@@ -374,7 +370,7 @@ export class Deriver implements EagerViews {
   }
 
   #stopOf(view: Derived): RingfoldError | undefined {
-    return this.#stops.failureOf(view) ?? whyChanged(this.scope, this.definitionOf(view));
+    return this.#stops.failureOf(view) ?? whyChanged(this.scope, this.definitionOf(view), this.environment);
   }
 
   #reviewStops(): Promise<void> {
@@ -414,7 +410,7 @@ export class Deriver implements EagerViews {
       const record = records.get(idOf(view));
       const isBuiltIn = isBuiltInViewVersion(view.version);
       if (record === undefined && !this.isWanted(view, records.keys())) continue;
-      if (record !== undefined && !isBuiltIn && definedFingerprint(record) !== view.fingerprint)
+      if (record !== undefined && !isBuiltIn && hasChanged(view, record, this.environment))
         viewProblems.recordChanged(view);
       const { definition, context } = this.sources.of(view);
       const cursor = record === undefined ? BEGINNING : decodeCursor(record.cursor);

@@ -76,7 +76,7 @@ export class NodeBackups implements BackupAdmin {
         foundedPartitionCount,
         accounts,
         origins = [],
-        folds = [],
+        model: recordedModel,
         recoveredFromIds = [],
       } = this.recordOf(clusterId);
       return {
@@ -86,7 +86,7 @@ export class NodeBackups implements BackupAdmin {
         accounts,
         origins,
         recoveredFromIds,
-        folds,
+        recordedModel,
         parts: inOrder(parts, fromHash),
       };
     } catch (thrown) {

@@ -13,6 +13,7 @@ import type {
   RestoredPartition,
   RestoreStep,
 } from '../../core/backup-restore.js';
+import type { ModelDeclaration } from '../../core/cluster/recorded-model.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
@@ -35,6 +36,7 @@ import type { RestoreRouting } from './restore-routing.js';
 
 export interface NodeRestoresOptions {
   model: Model;
+  declaration: ModelDeclaration;
   viewVersions: Pick<ViewVersions, 'isKept'>;
   clock: Clock;
   logger: Logger;
@@ -113,13 +115,13 @@ export class NodeRestores implements BackupRestores {
     { restoreId, cutVersions }: StepOf<'check'>,
     context: CallContext,
   ): Promise<RestoreAnswer> {
-    const { model } = this.options;
+    const { model, declaration } = this.options;
     for (const version of cutVersions) checkTruncationVersion(version, model);
     const partitions = await this.reserving(restoreId, context, () =>
       this.atAll('inspect', restoreId, context),
     );
     const views = viewsOf(model).filter((view) => this.options.viewVersions.isKept(view));
-    return { ...answerOf(partitions), model: summaryOf(model), views: encodedViewsOf(views) };
+    return { ...answerOf(partitions), model: summaryOf(model), views: encodedViewsOf(views), declaration };
   }
 
   /** No partition takes rows before all are closed and known to be empty. */
@@ -154,14 +156,21 @@ export class NodeRestores implements BackupRestores {
 
   private async finish(step: StepOf<'finish'>, context: CallContext): Promise<RestoreAnswer> {
     const { engine, clock, logger } = this.options;
-    const { restoreId, accounts, folds = [] } = step;
+    const { restoreId, accounts, model } = step;
     // Check that the restore has begun in every partition, which only an empty cluster allows. Otherwise this step
     // could install accounts in a cluster that is in use.
     const partitions = await this.atAll('inspect', restoreId, context);
     if (partitions.some(({ restoredAtIndex }) => restoredAtIndex === 0)) throw notBegun();
     const atMs = Math.floor(clock.nowMs());
     const origins = step.origins.map((origin, at) => (at === 0 ? { ...origin, restoredAtMs: atMs } : origin));
-    await engine.catalog.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins, folds });
+    await engine.catalog.propose({
+      kind: 'finish_restore',
+      restoreId,
+      atMs,
+      accounts,
+      origins,
+      ...(model && { model }),
+    });
     logger.info({ restoreId, by: context.principal }, 'a backup was restored');
     return await this.open(restoreId, context);
   }

@@ -1,7 +1,11 @@
 import { CALLS } from '../../api/calls.js';
+import { decodeSessionToken } from '../../codec/session-token.js';
+import type { CustomerReading, ReadCustomer, StreamContent } from '../../core/customer-reading.js';
 import type { ExplainRequest, FoldedRequest, GetRequest, GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { hasAuthorCode } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
+import { andThen } from '../../lib/async/reply.js';
 import { lacksModel, type ModelFailures } from './model-failures.js';
 import type { Refolds } from './refolds.js';
 import type { FailedCall, Fallback } from './router.js';
@@ -72,10 +76,35 @@ export class ModelFallback implements Fallback {
   }
 
   #fitsOwnModel({ aggregateType }: FoldedRequest, result: GetResult): boolean {
-    return (
-      result.status !== 'found' ||
-      result.stateVersion === this.#parts.model.aggregate(aggregateType).stateVersion
-    );
+    if (result.status !== 'found') return true;
+    const { stateVersion, codeFingerprint } = this.#parts.model.aggregate(aggregateType);
+    if (result.stateVersion !== stateVersion) return false;
+    return codeFingerprint === undefined || this.#isOwnCode(decodeSessionToken(result.sessionToken));
+  }
+
+  /** Adds this node's code to the readings that it gives to other nodes. */
+  namingCode(read: ReadCustomer): ReadCustomer {
+    const { codeFingerprint } = this.#parts.refolds;
+    if (codeFingerprint === 0) return read;
+    return (wanted, context) =>
+      andThen(read(wanted, context), (reading) => ({ ...reading, codeFingerprint }));
+  }
+
+  /** Leaves out the states that other code has made. The caller then looks them up with its own model. */
+  ownStatesOf(read: ReadCustomer): ReadCustomer {
+    if (this.#parts.refolds.codeFingerprint === 0) return read;
+    const withoutState = (content: StreamContent) =>
+      hasAuthorCode({ stateVersion: content.stateVersion ?? 0 }) ? { ...content, state: undefined } : content;
+    const checked = (reading: CustomerReading) =>
+      this.#isOwnCode(reading)
+        ? reading
+        : { heads: reading.heads, contents: reading.contents.map(withoutState) };
+    return (wanted, context) => andThen(read(wanted, context), checked);
+  }
+
+  /** A node that names no code has only built-in folds, or is of the previous release. Its state versions decide. */
+  #isOwnCode({ codeFingerprint }: { readonly codeFingerprint?: number }): boolean {
+    return !codeFingerprint || codeFingerprint === this.#parts.refolds.codeFingerprint;
   }
 
   async #refold({ call, request, context }: FailedCall): Promise<unknown> {

@@ -1,5 +1,6 @@
 import { CALLS, type Calls } from '../../api/calls.js';
 import { method } from '../../codec/method.js';
+import { decodeSessionToken, encodeSessionToken } from '../../codec/session-token.js';
 import { storedStreamCodec } from '../../codec/stored-stream.js';
 import { occurredByOf } from '../../core/as-of.js';
 import type {
@@ -14,6 +15,7 @@ import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import type { Model } from '../../core/model/model.js';
+import { modelCodeFingerprint } from '../../core/model/state-code.js';
 import { newestState } from '../../core/model/upgrade-state.js';
 import { assert } from '../../lib/assert.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
@@ -47,11 +49,13 @@ interface RefoldParts {
  * request's consistency. Nothing is cached, because this node would not learn of a removal or redaction.
  */
 export class Refolds implements Pick<Calls, 'get' | 'explain'> {
+  readonly codeFingerprint: number;
   readonly #parts: RefoldParts;
   readonly #permits = new Semaphore(REFOLDS_AT_ONCE_MAX);
 
   constructor(parts: RefoldParts) {
     this.#parts = parts;
+    this.codeFingerprint = modelCodeFingerprint(parts.model.aggregates);
     serveStream(parts.peers, STORED_STREAM, (request, context) => parts.local.storedStream(request, context));
   }
 
@@ -113,7 +117,10 @@ export class Refolds implements Pick<Calls, 'get' | 'explain'> {
       stateVersion: aggregate.stateVersion,
       revision: last.revision,
       recordedAtMs: last.recordedAtMs,
-      sessionToken: start.sessionToken,
+      sessionToken: encodeSessionToken({
+        ...decodeSessionToken(start.sessionToken),
+        codeFingerprint: this.codeFingerprint,
+      }),
     };
   }
 }

@@ -55,7 +55,12 @@ export class PersonScan {
     this.#ownerWatch = ownerWatch;
     this.#parts = parts;
     this.#model = String(
-      parts.model.aggregates.map(({ type, stateVersion }) => `${type} ${stateVersion}`).sort(),
+      parts.model.aggregates
+        .map(
+          ({ type, stateVersion, codeFingerprint = '' }) =>
+            `${type} ${stateVersion}${codeFingerprint && ` ${codeFingerprint}`}`,
+        )
+        .sort(),
     );
     engine.peers.handle(METHOD, async (bytes, principal, { deadlineMs, signal }) =>
       utf8Bytes(

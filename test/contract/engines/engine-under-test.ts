@@ -2,7 +2,10 @@ import type { RingfoldNode } from '../../../src/service/node.js';
 import type { FeatureSet, NodeFeatures } from '../../../src/service/node-features.js';
 import type { TestNodeOptions } from '../../support/open-node.js';
 
-export type NodeOptions = Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'settings' | 'jobObserver'>;
+export type NodeOptions = Pick<
+  TestNodeOptions,
+  'model' | 'clock' | 'logger' | 'settings' | 'jobObserver' | 'onFatal'
+>;
 
 /** What an engine provides to run the contract. */
 export interface EngineUnderTest {

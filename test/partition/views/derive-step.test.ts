@@ -40,6 +40,8 @@ it('an event that fails at once for an index and later for a projection leaves n
     scanSteps: new Semaphore(1),
     viewProblems: new ViewProblems(silentLogger),
     slowViews: new SlowViews(systemClock),
+    catalog: { record: undefined },
+    admission: { check: () => undefined },
     writePacer: new WritePacer(systemClock),
   };
   const step = new DeriveStep(

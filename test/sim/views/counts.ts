@@ -1,3 +1,5 @@
+import { SLIPS } from './facts.js';
+
 export const VIEW_COUNTS = [
   'answer of a view',
   'answer with a truncated stream',
@@ -14,6 +16,8 @@ export const VIEW_COUNTS = [
   'new version',
   'first step of a rollout',
   'run without views',
+  'lookup after a changed fold',
+  ...SLIPS.map((slip) => `refusal of a ${slip}` as const),
 ] as const;
 
 export type ViewCounts = Record<(typeof VIEW_COUNTS)[number], number>;

@@ -11,6 +11,21 @@ export const TRUNCATED_FROM_LENGTH = RETAINED_EVENTS + 16;
 /** The note for which some functions throw. */
 export const BAD_NOTE = 'bad';
 
+/** The letter that each of the wallet's folds adds for an event. */
+export const FOLD_LETTERS = 'abc';
+
+/** A rule of the model refuses this tag. */
+export const FORBIDDEN_TAG = 'forbidden';
+
+/** Mistakes in a deployment. The oracle knows nothing of them, so they must have no effect. */
+export const SLIPS = [
+  'forgotten model',
+  'changed view',
+  'changed fold of a view',
+  'changed fold under retention',
+] as const;
+export type Slip = (typeof SLIPS)[number];
+
 export interface View {
   readonly name: string;
   readonly aggregateType: AggregateType;
@@ -85,6 +100,8 @@ export type Versions = readonly number[];
 /** The restart of all nodes with another model. */
 export interface Deployment extends Span {
   readonly versions: Versions;
+  /** The wallet's fold, as a position in `FOLD_LETTERS`. */
+  readonly fold: number;
 }
 
 /** One event in a total, or one key of an index. */

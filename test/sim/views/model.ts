@@ -1,5 +1,6 @@
 /** The models of the world `changingViews`. Every total and key lists its events, so an answer shows which one is wrong. */
 import {
+  customer,
   customerModel,
   defineAggregate,
   defineIndex,
@@ -10,8 +11,11 @@ import {
 import { withPreviousModel } from '../../../src/core/model/rollout.js';
 import {
   type AggregateType,
+  type Deployment,
+  FORBIDDEN_TAG,
   type Mark,
   RETAINED_EVENTS,
+  type Slip,
   throwsFor,
   type Versions,
   VIEWS,
@@ -24,7 +28,9 @@ interface Noted {
   readonly data: { readonly id: string; readonly note: string };
 }
 
-function aggregateOf(type: AggregateType) {
+type State = { id: string; note: string; initials: string };
+
+function aggregateOf(type: AggregateType, isSlipped = false) {
   return defineAggregate({
     type,
     stateVersion: 1,
@@ -33,19 +39,41 @@ function aggregateOf(type: AggregateType) {
     events: {
       noted: {
         schema: z.strictObject({ id: z.string(), note: z.string() }),
-        fold: ({ initials }, { data }) => ({ ...data, initials: initials + data.note[0] }),
+        fold: isSlipped
+          ? ({ initials }: State, { data }: Pick<Noted, 'data'>) => ({ ...data, initials: `${initials}r` })
+          : ({ initials }: State, { data }: Pick<Noted, 'data'>) => ({
+              ...data,
+              initials: initials + data.note[0],
+            }),
       },
     },
   });
 }
 
-const AGGREGATES = { plan: aggregateOf('plan'), usage: aggregateOf('usage') };
+const WALLETS = [
+  (state: string) => `${state}a`,
+  (state: string) => `${state}b`,
+  (state: string) => `${state}c`,
+].map((fold) =>
+  defineAggregate({
+    type: 'wallet',
+    stateVersion: 1,
+    snapshotEvery: 1,
+    initial: '',
+    events: { paid: { schema: z.strictObject({}), fold } },
+  }),
+);
+
+const GUARDED = customer.extend({
+  stateVersion: 1,
+  events: { tagged: { allow: (_, { data }) => data.tag !== FORBIDDEN_TAG || 'forbidden' } },
+});
+
 const models = new Map<string, Model>();
 
-export function modelWith(versions: Versions): Model {
-  const model = models.get(versions.join()) ?? newModel(versions);
-  models.set(versions.join(), model);
-  return model;
+export function modelWith({ versions, fold }: Pick<Deployment, 'versions' | 'fold'>, slip?: Slip): Model {
+  if (slip === 'forgotten model') return customerModel;
+  return models.getOrInsertComputed(`${versions} ${fold} ${slip}`, () => newModel(versions, fold, slip));
 }
 
 /** Parses a total, or the key of an index. */
@@ -59,19 +87,26 @@ export function marksIn(text: string, customerId: string): Mark[] {
     });
 }
 
-function newModel([version, previous]: Versions): Model {
-  if (previous !== undefined) return withPreviousModel(modelWith([version!]), modelWith([previous]));
-  // The text of functions depends on who compiled them, and traces must not.
-  const views = version === undefined ? [] : VIEWS.map((view) => define(view, version));
+function newModel([version, previous]: Versions, fold: number, slip: Slip | undefined): Model {
+  const only = (one: number) => modelWith({ versions: [one], fold });
+  if (previous !== undefined) return withPreviousModel(only(version!), only(previous));
+  const aggregates = {
+    plan: aggregateOf('plan', slip === 'changed fold of a view'),
+    usage: aggregateOf('usage', slip === 'changed fold under retention'),
+  };
+  const views =
+    version === undefined
+      ? []
+      : VIEWS.map((view) => define(view, version, aggregates[view.aggregateType], slip === 'changed view'));
   return customerModel.withAggregates(
-    Object.values(AGGREGATES),
+    [...Object.values(aggregates), WALLETS[fold]!, GUARDED],
+    // The text of functions depends on who compiled them, and traces must not.
     views.map((view) => ({ ...view, fingerprint: view.fingerprint.replace(/\S+$/, '00000000') })),
   );
 }
 
-function define(view: View, version: number) {
+function define(view: View, version: number, aggregate: ReturnType<typeof aggregateOf>, isSlipped: boolean) {
   const { name, kind, retainedOnly } = view;
-  const aggregate = AGGREGATES[view.aggregateType];
   const markOf = ({ id, note }: Noted['data'], shown = note) => {
     if (throwsFor(view, version, note)) throw new Error('a bad note');
     return `${version}:${id}:${shown}`;
@@ -93,7 +128,7 @@ function define(view: View, version: number) {
       return defineIndex({
         ...index,
         ...(retainedOnly && { retainedOnly }),
-        eventKeys: ({ data }) => [markOf(data)],
+        eventKeys: isSlipped ? ({ data }) => [markOf(data, 'slip')] : ({ data }) => [markOf(data)],
       });
     case 'byCustomer':
       return defineProjection({ ...projection, add: (total, { data }: Noted) => `${total} ${markOf(data)}` });

@@ -9,6 +9,7 @@
 import {
   type Change,
   type Customer,
+  type Deployment,
   type Event,
   type Facts,
   isProjection,
@@ -185,10 +186,14 @@ export class Oracle {
 }
 
 /** The models that some node may have run in this time. */
-export function modelsIn({ deployments }: Facts, span: Span): Versions[] {
-  return deployments
-    .filter(({ beganAtMs }, at) => overlap({ beganAtMs, endedAtMs: endOf(deployments[at + 1]) }, span))
-    .map(({ versions }) => versions);
+export function modelsIn(facts: Facts, span: Span): Versions[] {
+  return deploymentsIn(facts, span).map(({ versions }) => versions);
+}
+
+export function deploymentsIn({ deployments }: Facts, span: Span): Deployment[] {
+  return deployments.filter(({ beganAtMs }, at) =>
+    overlap({ beganAtMs, endedAtMs: endOf(deployments[at + 1]) }, span),
+  );
 }
 
 /** The time in which the customer may have been as this change has left it. */

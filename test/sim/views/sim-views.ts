@@ -9,7 +9,11 @@
  * the views. Meanwhile leaders change, partitions split, and nodes crash, pause or are cut off. oracle.ts says how
  * removed and redacted events count.
  *
- * The world has no expiring totals, changes of an aggregate, reads of single keys, or restores of a whole backup.
+ * Each deployment also changes a wallet's fold, and keeps its `stateVersion`: a lookup must show one fold alone. And the
+ * deployer slips: it forgets the model, or changes a view or a fold without a version. None of that may have an effect,
+ * and no node with the right model may be refused.
+ *
+ * The world has no expiring totals, new versions of events, reads of single keys, or restores of a whole backup.
  */
 import type { Model } from '../../../src/core/model/index.js';
 import { Prng } from '../../../src/lib/numbers/prng.js';
@@ -18,7 +22,7 @@ import { RepeatingClient, type Role } from '../readings/client.js';
 import { noViewCounts } from './counts.js';
 import { Deployer } from './deployer.js';
 import { AGGREGATE_TYPES, type Customer, VIEWS } from './facts.js';
-import { modelWith } from './model.js';
+import { Payer } from './payer.js';
 import { Reader } from './reader.js';
 import { NAMES } from './sums.js';
 import type { Surroundings, ViewsRun } from './surroundings.js';
@@ -49,7 +53,7 @@ export class SimViews {
         changes: [{ ...AT_START, kind: 'start', events: [] }],
       }),
     );
-    const facts = { customers, deployments: [{ ...AT_START, versions: [1] }], answers: [] };
+    const facts = { customers, deployments: [{ ...AT_START, versions: [1], fold: 0 }], answers: [] };
     const surroundings: Surroundings = { ...run, facts, counts: this.counts };
     let chances = 0;
     const chance = () => Prng.seeded(seed, 15, chances++);
@@ -65,12 +69,14 @@ export class SimViews {
     );
     const clientOf = (role: Role, at: number) =>
       new RepeatingClient(`views${at + 1}`, role, run, chance(), async () => undefined);
-    this.clients = [...this.#writers, ...readers, this.#deployer].map(clientOf);
+    this.clients = [...this.#writers, ...readers, this.#deployer, new Payer(surroundings, chance())].map(
+      clientOf,
+    );
   }
 
   /** The model of a node that starts now. */
-  get model(): Model {
-    return modelWith(this.#deployer.versions);
+  modelOf(machineName: string): Model {
+    return this.#deployer.modelOf(machineName);
   }
 
   /** Reads every view, and again when no function has anything to throw for. Call it when the clients are done. */

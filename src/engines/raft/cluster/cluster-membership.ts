@@ -7,6 +7,7 @@
  */
 
 import type { ClusterRecord } from '../../../core/cluster/cluster-record.js';
+import type { ModelDeclaration } from '../../../core/cluster/recorded-model.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../core/feature-levels.js';
 import { shortId } from '../../../core/short-id.js';
@@ -87,9 +88,14 @@ export class ClusterMembership implements Enrollment {
   }
 
   /** Starts to look for a cluster if the node has none. Call it once gossip runs. */
-  joinIfNeeded(): void {
+  joinIfNeeded(model: ModelDeclaration): void {
     if (this.options.cluster.clusterId !== '') return;
-    this.joining = new Joining({ ...this.options, introductions: this.introductions, enrollment: this });
+    this.joining = new Joining({
+      ...this.options,
+      introductions: this.introductions,
+      enrollment: this,
+      model,
+    });
     this.joining.run().catch((error: unknown) => this.options.parts.onFatal(RingfoldError.from(error)));
   }
 

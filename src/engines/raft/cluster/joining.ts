@@ -1,3 +1,4 @@
+import type { ModelDeclaration } from '../../../core/cluster/recorded-model.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { shortId } from '../../../core/short-id.js';
 import { sleep } from '../../../ports/clock.js';
@@ -21,6 +22,7 @@ export interface JoiningOptions {
   proposals: Pick<ClusterProposals, 'proposeAt'>;
   raise: Pick<StoreRaise, 'checkNodesAt'>;
   enrollment: Enrollment;
+  model: ModelDeclaration;
 }
 
 const RETRY_INTERVAL_MS = 200;
@@ -68,7 +70,7 @@ export class Joining {
     let failure: RingfoldError | undefined;
     for (const { peerAddress } of founded) {
       // A member that has just joined may not know the leader yet, so try each one.
-      const command = { kind: 'join', member: introductions.profile } as const;
+      const command = { kind: 'join', member: introductions.profile, model: this.options.model } as const;
       const answer = await proposals.proposeAt({ address: peerAddress }, command).catch((thrown: unknown) => {
         failure = RingfoldError.from(thrown);
         if (!failure.retryable) throw failure;

@@ -279,7 +279,7 @@ export async function repairRaftRows(
         splits: [],
         restore,
         accounts: record?.accounts ?? [],
-        folds: record?.folds ?? [],
+        ...(record?.model && { model: record.model }),
         ...(isNewCluster && { recoveredFromIds: formerClusterIds(layout) }),
       }),
     );

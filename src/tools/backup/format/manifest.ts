@@ -11,7 +11,7 @@ import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import type { Account } from '../../../core/access/account.js';
 import { PEOPLE_KINDS } from '../../../core/access/account.js';
-import type { RecordedFolds } from '../../../core/cluster/recorded-folds.js';
+import { RECORDED_MODEL } from '../../../core/cluster/recorded-model.js';
 import type { Origin } from '../../../core/cluster/restore-origins.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
@@ -29,7 +29,7 @@ const names = z.array(z.string()).readonly();
 
 const MARKS = z.array(z.object({ firstIndex: count, mark: count })).readonly();
 
-// The schemas of accounts, model, folds and origins are typed, so that a new field cannot be forgotten.
+// The schemas of accounts, model and origins are typed, so that a new field cannot be forgotten.
 export const ACCOUNT: z.ZodType<Account> = z.object({
   name: z.string(),
   rights: z.object({
@@ -64,13 +64,6 @@ const MODEL: z.ZodType<ModelSummary> = z.array(
     stages: z.array(z.object({ name: z.string(), fingerprint: z.string() })),
   }),
 );
-
-const FOLDS: z.ZodType<RecordedFolds> = z.object({
-  aggregate: z.string(),
-  stateVersion: count,
-  initial: z.string(),
-  events: z.array(z.object({ type: z.string(), fingerprint: z.string() })),
-});
 
 const ORIGIN: z.ZodType<Origin> = z.looseObject({
   clusterId: z.string(),
@@ -142,7 +135,7 @@ const MANIFEST = z.object({
   accounts: z.array(ACCOUNT).readonly().optional(),
   origins: z.array(ORIGIN).readonly().optional(),
   recoveredFromIds: z.array(z.string()).readonly().optional(),
-  folds: z.array(FOLDS).readonly().optional(),
+  recordedModel: RECORDED_MODEL.optional(),
   /** In the order of their ranges, which cover all hashes. */
   parts: z.array(PART).min(1),
 });

@@ -23,8 +23,9 @@ import {
 } from '../../../partition/backup/scrub-checkpoints.js';
 import { type Backup, type BackupPart, lastBackupUntil } from '../format/manifest.js';
 import { readCheckpoints } from '../format/read-part.js';
+import type { CheckedModel } from './check-model.js';
 
-export interface CheckpointsRestoreOptions {
+export interface CheckpointsRestoreOptions extends Partial<CheckedModel> {
   /** The oldest first. */
   chain: readonly Backup[];
   untilMs?: number | undefined;
@@ -60,12 +61,14 @@ export class CheckpointsRestore {
   private constructor(
     sections: Section[],
     earlier: Section[] | undefined,
-    { views }: CheckpointsRestoreOptions,
+    { views, restored, changedViewIds }: CheckpointsRestoreOptions,
   ) {
     this.plan = new CheckpointsPlan({
       parts: sections,
       earlierParts: earlier,
       views: views === undefined ? [] : listedIn(views),
+      definitions: restored?.definitions,
+      changedViewIds,
     });
     this.sections = sections;
     this.earlier = earlier;

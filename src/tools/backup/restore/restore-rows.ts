@@ -9,6 +9,7 @@ import { gapsText, type ModelSummary, modelGaps } from '../../../core/model/mode
 import { streamOf } from '../../../partition/backup/backup-rows.js';
 import type { IsRemoved } from '../../../partition/backup/scrub-checkpoints.js';
 import { mergedRows } from '../merge/merged-rows.js';
+import { checkModel } from './check-model.js';
 import type { RestoredTotals } from './history-writer.js';
 import type { Permissions } from './known-permissions.js';
 import { type LoadOptions, loadRows, originOf, takeStep } from './load-rows.js';
@@ -51,20 +52,22 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
   if (target.finished !== undefined) return { totals: undefined, finished: target.finished };
   if (target.partitions.some(({ restoredAtIndex }) => restoredAtIndex > 0))
     await onNote('continuing the restore that broke off');
-  const checkpoints = await CheckpointsRestore.prepare({ ...options, views: target.views });
+  const { restored, changedViewIds } = checkModel(manifest.recordedModel, target.declaration, cutVersions);
+  const checkpoints = await CheckpointsRestore.prepare({
+    ...options,
+    views: target.views,
+    restored,
+    changedViewIds,
+  });
   for (const note of [modelNote(target.model, model), ...checkpoints.lines, lockOutNote(accounts)])
     if (note !== undefined) await onNote(note);
 
   try {
     const totals = await loadRows({ ...options, restoreId, checkpoints });
     const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
-    // Only truncated streams keep their states. All others are folded anew.
-    const folds = (manifest.folds ?? []).filter(({ aggregate, stateVersion }) =>
-      cutVersions.some((cut) => cut.aggregateType === aggregate && cut.stateVersion === stateVersion),
-    );
     return {
       totals,
-      finished: await finish(options, { kind: 'finish', restoreId, accounts, origins, folds }),
+      finished: await finish(options, { kind: 'finish', restoreId, accounts, origins, model: restored }),
     };
   } catch (thrown) {
     // Advise running the command again, except after a refusal or damage, whose messages give other advice. Printing

@@ -37,7 +37,7 @@ const ATTEMPTS_MAX = 5;
 
 type RowContents = Pick<
   Manifest,
-  'foundedPartitionCount' | 'model' | 'accounts' | 'origins' | 'recoveredFromIds' | 'folds' | 'parts'
+  'foundedPartitionCount' | 'model' | 'accounts' | 'origins' | 'recoveredFromIds' | 'recordedModel' | 'parts'
 >;
 
 /**
@@ -78,7 +78,7 @@ export async function takeRows(run: BackupRun): Promise<RowContents> {
 }
 
 function contentsOf(moment: BackupMoment, parts: BackupPart[]): RowContents {
-  const { foundedPartitionCount, model, accounts, origins, recoveredFromIds, folds } = moment;
+  const { foundedPartitionCount, model, accounts, origins, recoveredFromIds, recordedModel } = moment;
   const withRecentMarks = (part: BackupPart) => ({
     ...part,
     marks: recentMarks(part.marks ?? [], parts.length),
@@ -89,7 +89,7 @@ function contentsOf(moment: BackupMoment, parts: BackupPart[]): RowContents {
     accounts,
     origins,
     ...(recoveredFromIds.length > 0 && { recoveredFromIds }),
-    ...(folds.length > 0 && { folds }),
+    ...(recordedModel && { recordedModel }),
     parts: parts.map(withRecentMarks),
   };
 }

@@ -160,11 +160,12 @@ describe('a member that is forced to be a cluster of its own', () => {
     expect(await hurt.look()).toMatchObject({ healthy: true, findings: [], lost: {} });
   });
 
-  it('remembers the folds that have made its states', async () => {
-    const folds = [{ aggregate: 'wallet', stateVersion: 1, initial: 'a1', events: [] }];
-    await hurt.put(clusterKeys.record(), encodeClusterRecord({ ...(await record()), folds }));
+  it('remembers the guards and definitions of its model', async () => {
+    const definitions = [{ id: 'index/funds/1', parts: { initial: ['a1'] }, texts: ['b2'] }];
+    const model = { guards: ['stage/no-card'], dropped: [], definitions, members: [] };
+    await hurt.put(clusterKeys.record(), encodeClusterRecord({ ...(await record()), model }));
     await hurt.accept();
-    expect((await record()).folds).toEqual(folds);
+    expect((await record()).model).toEqual(model);
   });
 
   it('applies what is in its logs: it may have been acknowledged', async () => {

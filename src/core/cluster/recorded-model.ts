@@ -1,0 +1,193 @@
+/**
+ * What the cluster remembers of its model (docs/internals/decisions/0105-the-cluster-remembers-its-model.md). Each node
+ * declares its model before it serves. The record refuses a model that lacks a guard, or has changed a definition whose
+ * stored results cannot be computed again without a new version.
+ */
+import { z } from 'zod';
+import { RingfoldError } from '../errors.js';
+import { partOf } from '../model/state-code.js';
+import type { Member } from './cluster-record.js';
+import { modelRefusalText } from './model-refusal.js';
+
+/**
+ * Versions of views and aggregates that the cluster remembers beside those of the running model. Past this limit, it
+ * forgets the oldest, and takes that one for a new version if it returns.
+ */
+export const EARLIER_DEFINITIONS_MAX = 128;
+/** Accepted texts of one part. Past this limit, the cluster forgets the second oldest, which needs accepting again. */
+export const VARIANTS_MAX = 16;
+
+const names = z.array(z.string()).readonly();
+
+const RECORDED_DEFINITION = z.object({
+  /** Kind, name and version: `index/plan/1`, `projection/revenue/2` or `aggregate/meter/1`. */
+  id: z.string(),
+  /** The fingerprints that count as the same code, by the name of the part. */
+  parts: z.record(z.string(), names).readonly(),
+  /** The fingerprints with which this view may have begun its checkpoints. They depend on the layout of its source. */
+  texts: names,
+});
+
+export const RECORDED_MODEL = z.object({
+  /** What a node must have: `rules/wallet`, `masks/wallet`, `stage/no-card` or `unique/email`. */
+  guards: names,
+  /** Guards that `--accept-change` has dropped, and that some member still runs. */
+  dropped: names,
+  /** The oldest first. */
+  definitions: z.array(RECORDED_DEFINITION).readonly(),
+  /** The guards that each member runs. A member without any is not listed. */
+  members: z.array(z.object({ nodeId: z.string(), guards: names, hasPrevious: z.boolean() })).readonly(),
+});
+
+const DECLARED_DEFINITION = z.object({
+  id: z.string(),
+  aggregateType: z.string(),
+  /** It cannot be computed again once a stream is truncated. */
+  needsAllEvents: z.boolean(),
+  parts: z.record(z.string(), z.string()).readonly(),
+  text: z.string().optional(),
+  /** An aggregate without `retain`. It matters only if it had `retain` at this version. */
+  isOnlyCompared: z.boolean().optional(),
+});
+
+export const MODEL_DECLARATION = z.object({
+  guards: names,
+  hasPrevious: z.boolean(),
+  definitions: z.array(DECLARED_DEFINITION).readonly(),
+  /** The names that `--accept-change` has, or whole ids. */
+  accepted: names,
+  /** The node may have served since before the cluster recorded models. A differing definition is then left out. */
+  isServing: z.boolean().optional(),
+  /** The ids of definitions whose stored results the node has deleted. */
+  replaced: names.optional(),
+});
+
+export type RecordedModel = z.infer<typeof RECORDED_MODEL>;
+export type RecordedDefinition = z.infer<typeof RECORDED_DEFINITION>;
+export type ModelDeclaration = z.infer<typeof MODEL_DECLARATION>;
+export type DeclaredDefinition = z.infer<typeof DECLARED_DEFINITION>;
+
+export const NO_MODEL: RecordedModel = { guards: [], dropped: [], definitions: [], members: [] };
+
+export interface ModelConflicts {
+  readonly missingGuards: readonly string[];
+  /** Each with the names of its changed parts. */
+  readonly changed: readonly { readonly definition: DeclaredDefinition; readonly parts: readonly string[] }[];
+}
+
+/** What the record refuses of a model. */
+export function conflictsOf(recorded: RecordedModel, declared: ModelDeclaration): ModelConflicts {
+  const isAccepted = (id: string) =>
+    declared.accepted.some((name) => name === id || name === id.split('/')[1]);
+  const known = definitionsFor(recorded, declared);
+  const changed = declared.definitions.flatMap((definition) => {
+    const parts = changedParts(known.get(definition.id), definition);
+    // In a rollout, both models may have this version, and the cluster may know neither.
+    if (!known.has(definition.id) && !definition.isOnlyCompared)
+      known.set(definition.id, merged(undefined, definition));
+    return parts.length === 0 || isAccepted(definition.id) || declared.isServing ? [] : { definition, parts };
+  });
+  return {
+    missingGuards: recorded.guards.filter((id) => !declared.guards.includes(id) && !isAccepted(id)),
+    changed,
+  };
+}
+
+/** Returns INVALID_MODEL if a node with this model must not serve. */
+export function refusalOf(recorded: RecordedModel, declared: ModelDeclaration): RingfoldError | undefined {
+  const text = modelRefusalText(conflictsOf(recorded, declared), recorded, 'the cluster');
+  return text === undefined ? undefined : new RingfoldError('INVALID_MODEL', text);
+}
+
+/** Adds a node's model, which must not be refused. */
+export function withDeclaration(
+  recorded: RecordedModel,
+  nodeId: string,
+  declared: ModelDeclaration,
+): RecordedModel {
+  const known = definitionsFor(recorded, declared);
+  for (const definition of declared.definitions) {
+    const { id, isOnlyCompared } = definition;
+    const isSkipped = known.has(id)
+      ? declared.isServing && changedParts(known.get(id), definition).length > 0
+      : isOnlyCompared;
+    if (!isSkipped) known.set(id, merged(known.get(id), definition));
+  }
+  const earlier = [...known.keys()].filter((id) => !declared.definitions.some((one) => one.id === id));
+  if (known.size > recorded.definitions.length)
+    for (const id of earlier.slice(0, -EARLIER_DEFINITIONS_MAX)) known.delete(id);
+  const { guards, hasPrevious } = declared;
+  const others = recorded.members.filter((member) => member.nodeId !== nodeId);
+  const members = guards.length === 0 ? others : [...others, { nodeId, guards, hasPrevious }];
+  return {
+    guards: recorded.guards.filter((id) => guards.includes(id)),
+    dropped: [...recorded.dropped, ...recorded.guards.filter((id) => !guards.includes(id))],
+    definitions: [...known.values()],
+    members: members.sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1)),
+  };
+}
+
+/** Records the guards that all living members run in the last step of their rollout, and forgets removed members. */
+export function withAgreedGuards(recorded: RecordedModel, all: readonly Member[]): RecordedModel {
+  const statusOf = new Map(all.map(({ nodeId, status }) => [nodeId, status]));
+  const members = recorded.members.filter(({ nodeId }) => (statusOf.get(nodeId) ?? 'removed') !== 'removed');
+  const living = all
+    .filter(({ status }) => status === 'active' || status === 'draining')
+    .map(({ nodeId }) => members.find((member) => member.nodeId === nodeId));
+  const dropped = recorded.dropped.filter((id) => living.some((member) => member?.guards.includes(id)));
+  const agreed = (living[0]?.guards ?? []).filter(
+    (id) =>
+      !dropped.includes(id) && living.every((member) => member?.guards.includes(id) && !member.hasPrevious),
+  );
+  return { ...recorded, guards: [...new Set([...recorded.guards, ...agreed])].sort(), dropped, members };
+}
+
+/** Adds the definitions whose results a restore has brought. */
+export function withRestoredDefinitions(
+  recorded: RecordedModel,
+  restored: readonly RecordedDefinition[],
+): RecordedModel {
+  const known = new Map(recorded.definitions.map((one) => [one.id, one]));
+  for (const one of restored) known.set(one.id, joined(one, known.get(one.id) ?? one));
+  return { ...recorded, definitions: [...known.values()] };
+}
+
+export function isSameModel(one: RecordedModel, other: RecordedModel): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
+}
+
+function definitionsFor({ definitions }: RecordedModel, { replaced = [] }: ModelDeclaration) {
+  return new Map(definitions.filter(({ id }) => !replaced.includes(id)).map((one) => [one.id, one]));
+}
+
+/** A part that only one side has is no change, so that events can be added. */
+function changedParts(known: RecordedDefinition | undefined, { parts }: DeclaredDefinition): string[] {
+  return Object.keys({ ...known?.parts, ...parts }).filter((name) => {
+    const [variants, own] = [known && partOf(known.parts, name), partOf(parts, name)];
+    return variants !== undefined && own !== undefined && !variants.includes(own);
+  });
+}
+
+function merged(
+  known: RecordedDefinition | undefined,
+  { id, parts, text }: DeclaredDefinition,
+): RecordedDefinition {
+  const own = {
+    id,
+    parts: Object.fromEntries(Object.entries(parts).map(([name, fingerprint]) => [name, [fingerprint]])),
+    texts: text === undefined ? [] : [text],
+  };
+  return joined(known ?? own, own);
+}
+
+function joined(first: RecordedDefinition, second: RecordedDefinition): RecordedDefinition {
+  const union = (one: readonly string[] = [], other: readonly string[] = []) => {
+    const all = [...new Set([...one, ...other])];
+    return all.toSpliced(1, Math.max(0, all.length - VARIANTS_MAX));
+  };
+  const parts = Object.keys({ ...first.parts, ...second.parts }).map((name) => [
+    name,
+    union(partOf(first.parts, name), partOf(second.parts, name)),
+  ]);
+  return { id: first.id, parts: Object.fromEntries(parts), texts: union(first.texts, second.texts) };
+}
