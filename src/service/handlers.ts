@@ -37,7 +37,7 @@ export interface Services {
   readonly model: Model;
   readonly builtInModel: Model;
   readonly startedAtMs: number;
-  readonly catalog: Pick<Engine['catalog'], 'featureLevel'>;
+  readonly catalog: Pick<Engine['catalog'], 'featureLevel' | 'record'>;
   readonly queries: CustomerQueries;
   readonly builds: Pick<BuildSurvey, 'cluster'>;
   readonly consumers: EventConsumers;
@@ -73,7 +73,9 @@ export function handlersOf({
     getReadableModel: async ({ withOutline, withNames, withBuilds }) => ({
       ...readableModel(model, undefined),
       ...(catalog.featureLevel >= FEATURE_LEVELS.anyAggregate && { otherAggregates: [ALL] }),
-      ...(withOutline && { outline: runningModel(model, builtInModel, startedAtMs) }),
+      ...(withOutline && {
+        outline: { ...runningModel(model, builtInModel, startedAtMs), recorded: catalog.record?.model },
+      }),
       ...(withNames && { names: modelNames(model, builtInModel) }),
       ...(withBuilds && { builds: await builds.cluster() }),
     }),

@@ -63,7 +63,8 @@ Exit code 1: a lookup, a view or a segment would fail, or a mask would be lost.
 Fields of "totals":
   states, events, different, failing, seconds   counts, and the duration
   missingAggregates, newAggregates              aggregates that are gone or new
-  sameStateVersion  aggregates that need a higher stateVersion
+  sameStateVersion  aggregates with retain that need a higher stateVersion
+  refusal           why a node would not start; absent if it would
   warnings          the number of findings, except "Views that would be built"
                     and "Other changes"
   deployment        one-step, two-steps, second-step, incompatible or unknown
@@ -125,6 +126,7 @@ async function rehearse(
       );
       const consequences: Consequences = {
         deployment: comparison.deployment,
+        refusal: comparison.refusal,
         changes: trials.masks.changes,
         failingSegments: segments.failing,
         rebuiltSegments: segments.rebuilt,

@@ -1,3 +1,4 @@
+import type { RecordedModel } from '../cluster/recorded-model.js';
 import { isReserved } from '../reserved-names.js';
 import type { Aggregate, Retain } from './aggregate.js';
 import { fingerprintOf } from './fingerprint.js';
@@ -16,6 +17,8 @@ export interface RunningModel {
   readonly current: ModelOutline;
   /** Set in the first step of a rollout. */
   readonly previous?: ModelOutline | undefined;
+  /** What the cluster remembers, and compares with the model of a starting node. */
+  readonly recorded?: RecordedModel | undefined;
   /** When the node started. */
   readonly sinceMs: number;
 }

@@ -1,8 +1,8 @@
 /** Decides what a restore makes of the views and consumers that the parts of a backup list. */
 
 import { encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
-import { joinClaims } from '../../core/consumer-filter.js';
 import type { RecordedDefinition } from '../../core/cluster/recorded-model.js';
+import { joinClaims } from '../../core/consumer-filter.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { definedFingerprint, isPartial, partialFingerprint } from '../../core/stream/checkpoints.js';

@@ -16,10 +16,12 @@ export interface Consequences {
   readonly refusedAppends: readonly RefusedAppends[];
   readonly unchecked: readonly Unchecked[];
   readonly deployment: Deployment;
+  readonly refusal?: string | undefined;
 }
 
 /** The sections of the report, in the order in which they are printed. */
 const SECTIONS = {
+  refusal: { heading: 'Why a node would not start', isWarning: true },
   segments: { heading: 'Segments that would fail', isWarning: true },
   failingViews: { heading: 'Views that would fail', isWarning: true },
   lost: { heading: 'What would be lost', isWarning: true },
@@ -76,11 +78,15 @@ function linesOf({
   rebuiltSegments,
   refusedAppends,
   unchecked,
+  refusal,
 }: Consequences): Line[] {
+  // A refusal names the changed views.
+  const listed = refusal === undefined ? changes : changes.filter(({ kind }) => kind !== 'view-changed');
   return [
+    ...(refusal === undefined ? [] : [['refusal', refusal] as const]),
     ...failingSegments.map(({ segment, reason }): Line => ['segments', `${segment}: ${reason}`]),
     ...failingViews.map((failing): Line => ['failingViews', failingViewText(failing)]),
-    ...changes.map((change) => changeLine(change, changes)).filter((line) => line !== undefined),
+    ...listed.map((change) => changeLine(change, changes)).filter((line) => line !== undefined),
     ...rebuiltSegments.map((name): Line => ['views', `segment '${name}' is built again, as a backfill`]),
     ...refusedAppends.map((refused): Line => ['appends', refusedText(refused)]),
     ...unchecked.map(({ what, reason }): Line => ['unchecked', `${what}: ${reason}`]),

@@ -1,9 +1,12 @@
 import type { CallOptions, Client } from '../../client/types.js';
+import { conflictsOf, refusalOf } from '../../core/cluster/recorded-model.js';
 import { outlineWithSchemas } from '../../core/describe-model.js';
 import { RingfoldError } from '../../core/errors.js';
+import { declarationOf } from '../../core/model/declare-model.js';
 import type { Model } from '../../core/model/model.js';
 import { isBackward, type ModelChange, modelChanges, needsTwoSteps } from '../../core/model/model-changes.js';
 import type { ModelOutline, RunningModel } from '../../core/model/model-outline.js';
+import { viewsOf } from '../../core/model/rollout.js';
 import { builtInModel } from '../../core/shop/built-in-model.js';
 
 /** Something that the rehearsal could not check. */
@@ -22,6 +25,8 @@ export interface ModelComparison {
   readonly changes: readonly ModelChange[];
   readonly deployment: Deployment;
   readonly unchecked: readonly Unchecked[];
+  /** Why a node would not start with the new model. */
+  readonly refusal?: string | undefined;
 }
 
 const NEEDS_OUTLINE =
@@ -51,6 +56,28 @@ export async function compareWithNode(
  * previous model, so that is compared.
  */
 export function compareModels(running: RunningModel, model: Model): ModelComparison {
+  const comparison = compareOutlines(running, model);
+  const { recorded } = running;
+  if (recorded === undefined) return comparison;
+  // An outline tells views apart by their text. The record ignores its layout, and knows which views read states.
+  const declaration = declarationOf(model);
+  const changedIds = conflictsOf(recorded, declaration).changed.map(({ definition }) => definition.id);
+  const changedViews = viewsOf(model)
+    .filter(({ kind, name, version }) => changedIds.includes(`${kind}/${name}/${version}`))
+    .map(
+      ({ kind: view, name, version, aggregateType: aggregate }): ModelChange => ({
+        aggregate,
+        kind: 'view-changed',
+        view,
+        name,
+        version,
+      }),
+    );
+  const changes = [...comparison.changes.filter(({ kind }) => kind !== 'view-changed'), ...changedViews];
+  return { ...comparison, changes, refusal: refusalOf(recorded, declaration)?.message };
+}
+
+function compareOutlines(running: RunningModel, model: Model): ModelComparison {
   const { current, previous } = running;
   const next = outlineWithSchemas(model, builtInModel);
   const sinceCurrent = modelChanges(current, next);

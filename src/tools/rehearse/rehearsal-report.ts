@@ -85,7 +85,7 @@ export function totalsText(tally: RehearsalTally, colours: Colors): string {
     ...[...tally.sameStateVersion].map(([aggregate, version]) =>
       colours.yellow(
         `Aggregate ${aggregate} has state version ${version} in both models.\n` +
-          'Raise it in the new model; otherwise nodes keep using their stored states.',
+          'Raise it, and add upgradeState: truncated streams cannot be folded again.',
       ),
     ),
     colours.dim(`${counted(tally.events, 'event')}, ${tally.seconds.toFixed(1)} s`),

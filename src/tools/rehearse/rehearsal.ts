@@ -46,7 +46,7 @@ export class RehearsalTally {
   readonly gone = new Map<string, { states: number; events: number }>();
   /** Aggregates that the current model lacks. */
   readonly added = new Set<string>();
-  /** Aggregates whose states differ under the same state version. Nodes would keep using their stored states. */
+  /** Aggregates with retention whose states differ under the same state version. */
   readonly sameStateVersion = new Map<string, number>();
   readonly startedAtMs = performance.now();
 
@@ -165,7 +165,7 @@ export class Rehearsal {
     tally.fields.add(aggregate, now.state, then.state);
     this.options.trials.masks.compareStates(stream.aggregate, now.state, then.state);
     tally.different++;
-    if (now.stateVersion === stream.aggregate.stateVersion)
+    if (stream.aggregate.retain !== undefined && now.stateVersion === stream.aggregate.stateVersion)
       tally.sameStateVersion.set(aggregate, authorStateVersion(now));
     return { ...changed, differences: shown, differenceCount: count };
   }
