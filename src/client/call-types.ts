@@ -174,7 +174,8 @@ export interface GetOptions extends CallOptions {
   /**
    * Returns `not_modified` if this state is still current. Pass the earlier result, or these fields of it. Without the
    * session token, a store that was since restored from an older copy goes unnoticed. Without the token, the state is
-   * also sent if the stream has a redacted event, or has changed since the backup that the cluster was restored from.
+   * also sent if your own folds make it, if the stream has a redacted event, or if it has changed since the backup that
+   * the cluster was restored from.
    */
   notModifiedSince?: { revision: RevisionInput; stateVersion: number; sessionToken?: string } | undefined;
   /**

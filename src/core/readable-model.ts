@@ -17,6 +17,8 @@ export interface ReadableModel {
   readonly aggregates: readonly ReadableAggregate[];
   /** The aggregates outside the model whose stored events the caller may read, or `*` for any. */
   readonly otherAggregates?: readonly string[] | undefined;
+  /** While some nodes fold with other code than this one: its fingerprints. A copy that is made meanwhile has states of both. */
+  readonly otherCode?: readonly number[] | undefined;
   /** Only with `withOutline`. */
   readonly outline?: RunningModel;
   /** Only with `withNames`. */

@@ -5,6 +5,7 @@ import type { Empty } from '../codec/plain.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import { ALL } from '../core/access/account.js';
 import type { BackupRestores } from '../core/backup-restore.js';
+import { NO_MODEL, otherCodeIn } from '../core/cluster/recorded-model.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
@@ -12,6 +13,7 @@ import { runningModel } from '../core/describe-model.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
+import { modelCodeFingerprint } from '../core/model/state-code.js';
 import { modelNames } from '../core/model-names.js';
 import { readableModel } from '../core/readable-model.js';
 import {
@@ -73,6 +75,7 @@ export function handlersOf({
     getReadableModel: async ({ withOutline, withNames, withBuilds }) => ({
       ...readableModel(model, undefined),
       ...(catalog.featureLevel >= FEATURE_LEVELS.anyAggregate && { otherAggregates: [ALL] }),
+      otherCode: otherCodeIn(catalog.record?.model ?? NO_MODEL, modelCodeFingerprint(model.aggregates)),
       ...(withOutline && {
         outline: { ...runningModel(model, builtInModel, startedAtMs), recorded: catalog.record?.model },
       }),

@@ -38,7 +38,13 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
   declare_model: {
     kind: 'declare_model',
     nodeId: 'b',
-    model: { guards: ['stage/no-card'], hasPrevious: true, definitions: [], accepted: ['funds'] },
+    model: {
+      guards: ['stage/no-card'],
+      codeFingerprint: 0,
+      hasPrevious: true,
+      definitions: [],
+      accepted: ['funds'],
+    },
   },
   record_backup: { kind: 'record_backup', backup: { id: 'b', location: '/b', takenAtMs: 1_800_000_000_000 } },
   move_replica: { kind: 'move_replica', partition: 0, fromNodeId: 'a', toNodeId: 'b' },

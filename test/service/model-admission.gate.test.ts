@@ -157,7 +157,11 @@ it('while folds differ, a person has the states of the node that is asked, and s
     return parseJsonBytes<{ total: number }>(state).total;
   });
   expect(await Promise.all(totals)).toEqual([2, 4, 2]);
+  // A mirror that is loaded meanwhile must be loaded again afterwards.
+  const otherCode = async () => (await storeOf(1).getReadableModel({}, anyCall)).otherCode;
+  expect(await otherCode()).toHaveLength(1);
   await restart(0, doubling);
   await restart(2, doubling);
+  await cluster.until(async () => (await otherCode())?.length === 0, 'all nodes have the same code');
   await cluster.until(hasMembers(1), 'the segment is built again');
 });

@@ -1,5 +1,5 @@
 import type { ReadableAggregate, ReadableModel, ReadableModelRequest } from '../../core/readable-model.js';
-import { callCodec, each, jsonText, plain, reshaped, v1 } from '../plain.js';
+import { ABSENT_IF_EMPTY, callCodec, each, jsonText, plain, reshaped, v1 } from '../plain.js';
 
 const AGGREGATE = reshaped(
   plain(v1.ReadableAggregate),
@@ -15,6 +15,7 @@ export const getReadableModelCodec = callCodec<ReadableModelRequest, ReadableMod
   plain(v1.GetReadableModelResponse, {
     masked: (isMasked) => isMasked || undefined,
     aggregates: each(AGGREGATE),
+    otherCode: ABSENT_IF_EMPTY,
     otherAggregates: (types) => (types.length > 0 ? types : undefined),
     outline: jsonText<ReadableModel['outline']>(),
     names: jsonText<ReadableModel['names']>(),

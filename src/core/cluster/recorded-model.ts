@@ -28,6 +28,14 @@ const RECORDED_DEFINITION = z.object({
   texts: names,
 });
 
+/** What the record keeps of each member's model. */
+const RUNNING = {
+  guards: names,
+  hasPrevious: z.boolean(),
+  /** As `modelCodeFingerprint`. */
+  codeFingerprint: z.number(),
+};
+
 export const RECORDED_MODEL = z.object({
   /** What a node must have: `rules/wallet`, `masks/wallet`, `stage/no-card` or `unique/email`. */
   guards: names,
@@ -35,8 +43,8 @@ export const RECORDED_MODEL = z.object({
   dropped: names,
   /** The oldest first. */
   definitions: z.array(RECORDED_DEFINITION).readonly(),
-  /** The guards that each member runs. A member without any is not listed. */
-  members: z.array(z.object({ nodeId: z.string(), guards: names, hasPrevious: z.boolean() })).readonly(),
+  /** A member without guards or folds of an author is not listed. */
+  members: z.array(z.object({ nodeId: z.string(), ...RUNNING })).readonly(),
 });
 
 const DECLARED_DEFINITION = z.object({
@@ -51,8 +59,7 @@ const DECLARED_DEFINITION = z.object({
 });
 
 export const MODEL_DECLARATION = z.object({
-  guards: names,
-  hasPrevious: z.boolean(),
+  ...RUNNING,
   definitions: z.array(DECLARED_DEFINITION).readonly(),
   /** The names that `--accept-change` has, or whole ids. */
   accepted: names,
@@ -116,9 +123,12 @@ export function withDeclaration(
   const earlier = [...known.keys()].filter((id) => !declared.definitions.some((one) => one.id === id));
   if (known.size > recorded.definitions.length)
     for (const id of earlier.slice(0, -EARLIER_DEFINITIONS_MAX)) known.delete(id);
-  const { guards, hasPrevious } = declared;
+  const { guards, hasPrevious, codeFingerprint } = declared;
   const others = recorded.members.filter((member) => member.nodeId !== nodeId);
-  const members = guards.length === 0 ? others : [...others, { nodeId, guards, hasPrevious }];
+  const members =
+    guards.length === 0 && codeFingerprint === 0
+      ? others
+      : [...others, { nodeId, guards, hasPrevious, codeFingerprint }];
   return {
     guards: recorded.guards.filter((id) => guards.includes(id)),
     dropped: [...recorded.dropped, ...recorded.guards.filter((id) => !guards.includes(id))],
@@ -150,6 +160,12 @@ export function withRestoredDefinitions(
   const known = new Map(recorded.definitions.map((one) => [one.id, one]));
   for (const one of restored) known.set(one.id, joined(one, known.get(one.id) ?? one));
   return { ...recorded, definitions: [...known.values()] };
+}
+
+/** The fingerprints of other code that makes states on some member. */
+export function otherCodeIn({ members }: RecordedModel, ownFingerprint: number): number[] {
+  const all = new Set(members.map(({ codeFingerprint }) => codeFingerprint));
+  return [...all].filter((fingerprint) => fingerprint !== ownFingerprint).sort();
 }
 
 export function isSameModel(one: RecordedModel, other: RecordedModel): boolean {

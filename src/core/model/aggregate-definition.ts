@@ -17,7 +17,10 @@ export interface AggregateDefinition<
    * more than case.
    */
   type: Type;
-  /** Raise it whenever a fold or the state's shape changes: stored folded states of another version are ignored. */
+  /**
+   * Lookups return it. Nodes notice a changed fold by themselves. Raise it if the aggregate has `retain`, or if a fold
+   * calls changed code that `--model` does not load from outside `node_modules`.
+   */
   stateVersion: number;
   /** The state before the first event, as JSON. */
   initial: State;

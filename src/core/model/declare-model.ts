@@ -8,7 +8,7 @@ import { functionShape, mayReadState } from './function-shape.js';
 import { isPlainObject } from './json.js';
 import type { Model } from './model.js';
 import { viewsOf } from './rollout.js';
-import { upcastersIn } from './state-code.js';
+import { modelCodeFingerprint, upcastersIn } from './state-code.js';
 import { needsAllEvents } from './view-retention.js';
 import type { Index, Projection } from './view-types.js';
 
@@ -29,6 +29,7 @@ export function declarationOf(model: Model, accepted: readonly string[] = []): M
   return {
     guards: [...new Set(guards)].sort(),
     hasPrevious: previous !== undefined,
+    codeFingerprint: modelCodeFingerprint(model.aggregates),
     definitions: (previous === undefined ? [model] : [previous, previous.next]).flatMap(definitionsOf),
     accepted,
   };

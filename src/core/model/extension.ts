@@ -67,7 +67,7 @@ export interface ExtensionDefinition<
   Reads extends ReadAggregates = NoReads,
 > {
   /**
-   * 1 to 99,999. Raise it whenever one of your folds or fields changes. A lookup's `stateVersion` holds both versions:
+   * 1 to 99,999. Raise it when you would in `defineAggregate`. A lookup's `stateVersion` holds both versions:
    * 1000007002 is your version 7 on built-in version 2.
    */
   stateVersion: number;

@@ -150,8 +150,8 @@ export class LocalCopy {
   }
 }
 
-function shapeOf({ aggregates, otherAggregates = [] }: ReadableModel): string {
-  return fingerprintOf(DERIVATION_VERSION, createTablesSql(), aggregates, otherAggregates);
+function shapeOf({ aggregates, otherAggregates = [], otherCode = [] }: ReadableModel): string {
+  return fingerprintOf(DERIVATION_VERSION, createTablesSql(), aggregates, otherAggregates, ...otherCode);
 }
 
 function storeSql(position: Position): string {

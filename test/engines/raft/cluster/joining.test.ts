@@ -37,7 +37,7 @@ class Joiner {
 
   constructor(seeds: readonly string[], isBootstrapping = true) {
     this.joining = new Joining({
-      model: { guards: [], hasPrevious: false, definitions: [], accepted: [] },
+      model: { guards: [], codeFingerprint: 0, hasPrevious: false, definitions: [], accepted: [] },
       parts: {
         clock: this.clock,
         logger: this.logger,
