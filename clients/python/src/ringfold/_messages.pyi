@@ -47,7 +47,8 @@ class GetReadableModelResponse(_Message):
     names: str
     builds: str
     other_aggregates: Sequence[str]
-    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ..., builds: str | None = ..., other_aggregates: Sequence[str] | None = ...) -> None: ...
+    other_code: Sequence[int]
+    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ..., builds: str | None = ..., other_aggregates: Sequence[str] | None = ..., other_code: Sequence[int] | None = ...) -> None: ...
 
 class ReadableAggregate(_Message):
     type: str
