@@ -1,9 +1,8 @@
 /** The recorded model and a node's declaration ↔ JSON, as messages carry them. An empty text stands for none. */
-import type { ZodType } from 'zod';
 import { MODEL_DECLARATION, RECORDED_MODEL } from '../core/cluster/recorded-model.js';
 
 /** A restore brings the text from outside the cluster, so `fromWire` checks its form, and throws. */
-function checkedJson<Value>(schema: ZodType<Value>) {
+function checkedJson<Value>(schema: { parse(json: unknown): Value }) {
   return {
     toWire: (value: Value | undefined): string | undefined => value && JSON.stringify(value),
     fromWire: (text: string | null | undefined): Value | undefined =>

@@ -199,6 +199,7 @@ it('a projection stops at an event whose upcaster fails, instead of counting the
   await node.close();
   const next = defineAggregate({
     ...usageFields,
+    stateVersion: 2,
     events: {
       charged: {
         version: 2,

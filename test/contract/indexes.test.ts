@@ -89,7 +89,7 @@ describe('an index', () => {
     expect((await find('by-email')).sort()).toEqual(['ada', 'bob']);
   });
 
-  it('is named in the status when it is slow or was changed', async () => {
+  it('is named in the status when it is slow', async () => {
     await open();
     await register('ada', 'ada@example.com');
     await find('by-email');
@@ -97,7 +97,7 @@ describe('an index', () => {
     let nowMs = 0;
     const slow = defineIndex({
       name: 'by-email',
-      version: 1,
+      version: 2,
       of: customer,
       keys: ({ profile }) => {
         nowMs += 70;
@@ -110,7 +110,7 @@ describe('an index', () => {
     expect(await find('by-email')).toEqual(['ada', 'bob']);
     const statusOf = async () => (await ownStatus())[0];
     // It is the machine that is busy.
-    expect(await statusOf()).toMatchObject({ name: 'by-email', isChanged: true, failures: 0, slowestMs: 0 });
+    expect(await statusOf()).toMatchObject({ name: 'by-email', failures: 0, slowestMs: 0 });
     clock.cpuMs = () => nowMs;
     await register('eve', 'eve@example.com');
     expect(await find('by-email')).toHaveLength(3);

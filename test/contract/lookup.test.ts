@@ -149,8 +149,8 @@ describe('a lookup', () => {
     expect((await get(1, 1)).status).toBe('not_modified');
     expect((await get(0, 1)).status).toBe('found');
     expect((await get(1, 2)).status).toBe('found');
-    expect((await get(1, 1, '')).status).toBe('not_modified');
-    expect((await get(0, 1, '')).status).toBe('found');
+    // Only a token says which code has folded the caller's state.
+    expect((await get(1, 1, '')).status).toBe('found');
   });
 
   it('is made of events that readers and subscribers get in their newest shape, or as stored', async () => {

@@ -19,6 +19,7 @@ import {
   stateOf,
 } from '../support/store-requests.js';
 import {
+  ACCEPTING,
   aggregateType,
   firstStep,
   newModel,
@@ -40,13 +41,13 @@ let database: Database;
 let node: RingfoldNode;
 beforeEach(async () => {
   database = newDatabase();
-  node = await openNode({ database, model: firstStep });
+  node = await openNode({ database, model: firstStep, settings: ACCEPTING });
 });
 afterEach(() => node.close());
 
 async function restart(model: Model): Promise<void> {
   await node.close();
-  node = await openNode({ database, model });
+  node = await openNode({ database, model, settings: ACCEPTING });
 }
 
 const append = async (event: ProposedEvent, more = {}) =>
@@ -97,7 +98,7 @@ describe('a node with a previous model', () => {
   it('answers from the new version of an index once it is built, also right after an append', async () => {
     const loud = defineIndex({
       name: 'wished',
-      version: 2,
+      version: 3,
       of: newWishlist,
       keys: ({ items }) => items.map((item) => item.toUpperCase()),
     });

@@ -77,7 +77,7 @@ describe('the import rules', () => {
   it.each([
     ['lib/assert.ts', "import { x } from '../core/errors.js'", 'lib may import from nothing only'],
     ['core/hash.ts', "import { createHash } from 'node:crypto'", 'core knows nothing of Node.js'],
-    ['core/hash.ts', "import pino from 'pino'", 'core may use zod of npm only'],
+    ['core/hash.ts', "import pino from 'pino'", 'core may use zod, acorn of npm only'],
     ['core/model/fold.ts', "export * from '../../codec/rows.js'", 'core may import from lib only'],
     ['sources/evaluate-mapping.ts', "import '../client/types.js'", 'sources may import from core, lib only'],
     ['ports/clock.ts', "import { hash } from '../lib/hash.js'", 'ports may import from core only'],

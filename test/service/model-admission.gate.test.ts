@@ -4,6 +4,7 @@ import { withPreviousModel } from '../../src/core/model/rollout.js';
 import { parseJsonBytes } from '../../src/lib/binary/bytes.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
+import { clusterAtPreviousLevel } from '../support/previous-level.js';
 import { aGet, anAppend, anEvent } from '../support/store-requests.js';
 import { aWallet, paid, paidTwice } from '../support/wallet-model.js';
 
@@ -23,8 +24,11 @@ const GUARDED = walletModel({
   allow: (_: unknown, { data }: { data: { amount: number } }) => data.amount > 0,
 });
 
-async function start(model: Model) {
-  const cluster = await MemoryCluster.start({ nodes: 3, model, settings: { partitions: 2 } });
+async function start(model: Model, isAtPreviousLevel = false) {
+  const options = { nodes: 3, model, settings: { partitions: 2 } };
+  const cluster = await (isAtPreviousLevel
+    ? clusterAtPreviousLevel(2, options)
+    : MemoryCluster.start(options));
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   const serves = (member: MemoryNode) =>
     Promise.try(() => member.node.store.get(aGet('nobody'), anyCall)).then(
@@ -164,4 +168,36 @@ it('while folds differ, a person has the states of the node that is asked, and s
   await restart(2, doubling);
   await cluster.until(async () => (await otherCode())?.length === 0, 'all nodes have the same code');
   await cluster.until(hasMembers(1), 'the segment is built again');
+});
+
+it('a change from before the upgrade stops no node and stays a warning, and refusals begin with the upgrade', async () => {
+  const indexed = (factor: 1 | 2) => {
+    const of = GUARDED.aggregate('wallet') as ReturnType<typeof aWallet>;
+    const keys =
+      factor === 1
+        ? ({ total }: { total: number }) => [total]
+        : ({ total }: { total: number }) => [2 * total];
+    return GUARDED.withAggregates([], [defineIndex({ name: 'total', version: 1, of, keys })]);
+  };
+  const { cluster, serves, restart, pay } = await start(indexed(1), true);
+  const all = { keys: {}, limit: 10, pageToken: '', isDescending: false };
+  const find = () =>
+    cluster.patiently(() => cluster.nodes[0]!.node.store.find({ ...all, index: 'total' }, anyCall));
+  await pay(0, 2);
+  await find();
+  for (const model of [customerModel, indexed(2)])
+    for (const at of [0, 1]) expect(await restart(at, model)).toBeUndefined();
+  await cluster.settled();
+  await cluster.patiently(() => cluster.nodes[0]!.node.admin.upgrade({ checkOnly: false }, anyCall));
+  await cluster.until(
+    () => cluster.nodes.every(({ node }) => node.record!.model?.guards.length === 1),
+    'the guard is recorded',
+  );
+  expect(await Promise.all(cluster.nodes.map(serves))).toEqual([true, true, true]);
+  expect(await restart(2, customerModel)).toContain('--accept-change wallet');
+  await find();
+  const views = await Promise.all(cluster.running.map(({ node }) => node.admin.describeNode(anyCall)));
+  expect(views.flatMap(({ derived }) => derived)).toContainEqual(
+    expect.objectContaining({ name: 'total', isChanged: true }),
+  );
 });

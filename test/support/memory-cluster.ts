@@ -316,6 +316,7 @@ export class MemoryCluster implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.network.heal();
+    this.fatal.push(...this.running.flatMap(({ refusedBy }) => refusedBy ?? []));
     await Promise.all(this.running.map((member) => this.stop(member))).finally(() => this.time.stop());
     if (this.fatal.length > 0) throw new AggregateError(this.fatal, 'a node could not go on');
   }

@@ -98,5 +98,8 @@ export async function openTestNodeWith<Features extends NodeFeatures>(
     ...options.parts,
   };
   const settings = { ...testSettings, ...options.settings };
-  return await RingfoldNode.open(await RaftEngine.create(parts, settings), featureSet, parts, settings);
+  const node = await RingfoldNode.open(await RaftEngine.create(parts, settings), featureSet, parts, settings);
+  // Tests use the node's parts without starting it.
+  await node.admission.verdict();
+  return node;
 }

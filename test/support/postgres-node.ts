@@ -119,5 +119,6 @@ export async function openPostgresNodeWith<Features extends NodeFeatures>(
       throw error;
     });
   engine.start = async () => undefined;
+  await node.admission.verdict();
   return node;
 }

@@ -85,6 +85,9 @@ export const newModel = builtInModel.withAggregates(
   [sanitize({ name: 'notes', of: newWishlist, events: ['added'], mask: { 'data.note': () => 'hidden' } })],
 );
 
+/** The new model has adapted the functions of `wishes`. */
+export const ACCEPTING = { acceptChange: ['wishes'] };
+
 export const firstStep = withPreviousModel(newModel, oldModel);
 
 const PAGE = { keys: {}, limit: 100, pageToken: '', isDescending: false };

@@ -23,6 +23,8 @@ import type {
 } from '../types.js';
 import { type EncodedItem, itemsOf } from './subscription-items.js';
 
+export { pastTruncations };
+
 type Item = SubscriptionItem | RemovalItem | RedactionItem;
 type EncodedSubscription = Subscription<Exclude<Item, { kind: 'event' }> | EncodedItem>;
 

@@ -10,11 +10,11 @@ import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-pa
 import { whatIsWrongWith } from './check-command.js';
 import type { ClusterRecord, Member, MemberStatus } from './cluster-record.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
+import { refusalOf } from './model-refusal.js';
 import {
   isSameModel,
   type ModelDeclaration,
   NO_MODEL,
-  refusalOf,
   withAgreedGuards,
   withDeclaration,
   withRestoredDefinitions,

@@ -1,5 +1,11 @@
 /** Says why a model is refused, and what to type. */
-import type { ModelConflicts, RecordedModel } from './recorded-model.js';
+import { RingfoldError } from '../errors.js';
+import {
+  conflictsOf,
+  type ModelConflicts,
+  type ModelDeclaration,
+  type RecordedModel,
+} from './recorded-model.js';
 
 const NAMED_MAX = 5;
 
@@ -9,6 +15,12 @@ const GUARD_TEXTS: Readonly<Record<string, string>> = {
   stage: 'stage',
   unique: 'unique index',
 };
+
+/** Returns INVALID_MODEL if a node with this model must not serve. */
+export function refusalOf(recorded: RecordedModel, declared: ModelDeclaration): RingfoldError | undefined {
+  const text = modelRefusalText(conflictsOf(recorded, declared), recorded, 'the cluster');
+  return text === undefined ? undefined : new RingfoldError('INVALID_MODEL', text);
+}
 
 /**
  * Returns undefined if nothing conflicts.

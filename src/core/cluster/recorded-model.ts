@@ -4,10 +4,7 @@
  * stored results cannot be computed again without a new version.
  */
 import { z } from 'zod';
-import { RingfoldError } from '../errors.js';
 import { partOf } from '../model/state-code.js';
-import type { Member } from './cluster-record.js';
-import { modelRefusalText } from './model-refusal.js';
 
 /**
  * Versions of views and aggregates that the cluster remembers beside those of the running model. Past this limit, it
@@ -100,12 +97,6 @@ export function conflictsOf(recorded: RecordedModel, declared: ModelDeclaration)
   };
 }
 
-/** Returns INVALID_MODEL if a node with this model must not serve. */
-export function refusalOf(recorded: RecordedModel, declared: ModelDeclaration): RingfoldError | undefined {
-  const text = modelRefusalText(conflictsOf(recorded, declared), recorded, 'the cluster');
-  return text === undefined ? undefined : new RingfoldError('INVALID_MODEL', text);
-}
-
 /** Adds a node's model, which must not be refused. */
 export function withDeclaration(
   recorded: RecordedModel,
@@ -138,7 +129,10 @@ export function withDeclaration(
 }
 
 /** Records the guards that all living members run in the last step of their rollout, and forgets removed members. */
-export function withAgreedGuards(recorded: RecordedModel, all: readonly Member[]): RecordedModel {
+export function withAgreedGuards(
+  recorded: RecordedModel,
+  all: readonly { readonly nodeId: string; readonly status: string }[],
+): RecordedModel {
   const statusOf = new Map(all.map(({ nodeId, status }) => [nodeId, status]));
   const members = recorded.members.filter(({ nodeId }) => (statusOf.get(nodeId) ?? 'removed') !== 'removed');
   const living = all

@@ -13,7 +13,8 @@
 import { applyClusterCommand } from '../../core/cluster/apply-command.js';
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import type { MemberProfile } from '../../core/cluster/commands.js';
-import { type ModelDeclaration, NO_MODEL, refusalOf } from '../../core/cluster/recorded-model.js';
+import { refusalOf } from '../../core/cluster/model-refusal.js';
+import { type ModelDeclaration, NO_MODEL } from '../../core/cluster/recorded-model.js';
 import type { MakeRing } from '../../core/cluster/ring.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../core/feature-levels.js';

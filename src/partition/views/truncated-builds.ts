@@ -133,14 +133,6 @@ export class TruncatedBuilds {
   }
 }
 
-/** The aggregates that have, or once had, a truncated stream in the partition. */
-export async function truncatedAggregates(scope: PartitionScope): Promise<Set<string>> {
-  const truncated = new Set<string>();
-  for await (const rows of scope.pages(scope.keys.all('cutVersion'), PAGE_ROWS))
-    for (const { key } of rows) truncated.add(parseTruncationVersionKey(key).aggregateType);
-  return truncated;
-}
-
 /** Marks the author's views that `lacksEvents` selects as partial, even if this node's model lacks them. */
 export async function markPartial(
   scope: PartitionScope,

@@ -6,11 +6,11 @@
  * refusal costs no majority, but it takes no calls and runs no jobs.
  */
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
+import { refusalOf } from '../../core/cluster/model-refusal.js';
 import {
   isSameModel,
   type ModelDeclaration,
   NO_MODEL,
-  refusalOf,
   withAgreedGuards,
   withDeclaration,
 } from '../../core/cluster/recorded-model.js';
@@ -127,9 +127,10 @@ export class ModelAdmission implements CallGate {
   }
 
   async #declare(): Promise<void> {
-    const { engine, logger, stopping, onRefused } = this.#options;
+    const { engine, stopping, onRefused } = this.#options;
     const { catalog, clock } = engine;
     const giveUpAtMs = clock.monotonicMs() + PATIENCE_MS;
+    let failure = '';
     this.#isDeclaring = true;
     while (!stopping.aborted && catalog.record !== undefined && !this.#judge(catalog.record).isRecorded) {
       try {
@@ -139,14 +140,14 @@ export class ModelAdmission implements CallGate {
         if (error.code === 'INVALID_MODEL') {
           this.#refusal = error;
           this.isOpen = false;
-          onRefused(error);
-          return this.#waiting.resolve();
+          this.#waiting.resolve();
+          return onRefused(error);
         }
-        logger.debug({}, `the model is not recorded yet: ${error.message}`);
+        failure = error.retryable ? '' : `. The last attempt has failed: ${error.message}`;
       }
       await sleep(clock, RETRY_MS, stopping);
       if (this.isOpen || clock.monotonicMs() < giveUpAtMs) continue;
-      engine.health.set('model_unconfirmed', UNCONFIRMED);
+      engine.health.set('model_unconfirmed', UNCONFIRMED + failure);
       this.#waiting.resolve();
     }
     this.#isDeclaring = false;

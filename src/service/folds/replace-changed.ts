@@ -1,14 +1,10 @@
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
-import {
-  conflictsOf,
-  type ModelDeclaration,
-  NO_MODEL,
-  refusalOf,
-} from '../../core/cluster/recorded-model.js';
+import { refusalOf } from '../../core/cluster/model-refusal.js';
+import { conflictsOf, type ModelDeclaration, NO_MODEL } from '../../core/cluster/recorded-model.js';
 import { PROPOSAL_TIMEOUT_MS } from '../../partition/jobs.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { PartitionScope } from '../../partition/partition-scope.js';
-import { truncatedAggregates } from '../../partition/views/truncated-builds.js';
+import { truncatedAggregates } from '../../partition/retention/truncated-states.js';
 import { dropCheckpoints } from '../../partition/write/save-checkpoints.js';
 
 /**

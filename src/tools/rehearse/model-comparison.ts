@@ -1,5 +1,6 @@
 import type { CallOptions, Client } from '../../client/types.js';
-import { conflictsOf, refusalOf } from '../../core/cluster/recorded-model.js';
+import { refusalOf } from '../../core/cluster/model-refusal.js';
+import { conflictsOf } from '../../core/cluster/recorded-model.js';
 import { outlineWithSchemas } from '../../core/describe-model.js';
 import { RingfoldError } from '../../core/errors.js';
 import { declarationOf } from '../../core/model/declare-model.js';

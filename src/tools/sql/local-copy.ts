@@ -1,5 +1,5 @@
+import { pastTruncations } from '../../client/calls/subscription.js';
 import type { ReadableModel } from '../../client/types.js';
-import { pastTruncations } from '../../codec/truncated-checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
 import type { MirrorFile } from './mirror-file.js';
