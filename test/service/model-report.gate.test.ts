@@ -23,11 +23,11 @@ import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend, anEvent } from '../support/store-requests.js';
 import { aWallet, paidTwice } from '../support/wallet-model.js';
-import { add, lookUp, NEW_MODEL, OLD_MODEL } from './routing/mixed-models.js';
+import { add, GOING_BACK, lookUp, NEW_MODEL, OLD_MODEL } from './routing/mixed-models.js';
 
 /** Messages name the nodes by their positions. */
 async function start(model: Model) {
-  const cluster = await MemoryCluster.start({ nodes: 3, model, settings: { partitions: 1 } });
+  const cluster = await MemoryCluster.start({ nodes: 3, model, settings: { ...GOING_BACK, partitions: 1 } });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   const node = (at: number) => cluster.nodes[at]!.node;
   const positionOf = (nodeId: string) => cluster.nodes.findIndex(({ id }) => id === nodeId);

@@ -7,7 +7,15 @@ import { peopleOf } from './people.js';
 import { segmentsOf } from './segments.js';
 import { anAppend, anEvent, appendIdOf, eventsOf, stateOf } from './store-requests.js';
 import type { Waiter } from './wait-until.js';
-import { aggregateType, firstStep, newModel, oldModel, totalsAt, wishedAt } from './wishlist-models.js';
+import {
+  ACCEPTING,
+  aggregateType,
+  firstStep,
+  newModel,
+  oldModel,
+  totalsAt,
+  wishedAt,
+} from './wishlist-models.js';
 
 /** Three nodes that run `oldModel`, on any engine. */
 export interface RolloutCluster extends Pick<Waiter, 'until' | 'patiently'> {
@@ -15,7 +23,7 @@ export interface RolloutCluster extends Pick<Waiter, 'until' | 'patiently'> {
   restart(at: number, model: Model): Promise<void>;
 }
 
-export const ROLLOUT_SETTINGS = { partitions: 3, truncationIntervalMs: 100 };
+export const ROLLOUT_SETTINGS = { ...ACCEPTING, partitions: 3, truncationIntervalMs: 100 };
 
 /** Retention checks a stream every 16 events, and truncates it if it has 16 too many. */
 const PAST_ROUNDS = 32;

@@ -3,6 +3,7 @@ import type { Model } from '../../../src/core/model/index.js';
 import {
   expectAllReadable,
   fill,
+  GOING_BACK,
   NEW_MODEL,
   OLD_MODEL,
   ownedBy,
@@ -18,7 +19,7 @@ it.skipIf(!hasTestDatabase())(
     onTestFinished(() => database.stop());
     const schema = newSchemaName();
     async function start(model: Model) {
-      const settings = { partitions: 8, storeCacheBytes: 1, customerCacheBytes: 1 };
+      const settings = { ...GOING_BACK, partitions: 8, storeCacheBytes: 1, customerCacheBytes: 1 };
       const node = await startPostgresNode({ url: database.url, schema, model, settings });
       onTestFinished(() => node.close());
       return node;

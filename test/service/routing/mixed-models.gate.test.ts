@@ -12,6 +12,7 @@ import {
   expectPerson,
   expectStates,
   fill,
+  GOING_BACK,
   guarded,
   lookUp,
   MASKED,
@@ -24,7 +25,7 @@ async function start(model: Model) {
   const cluster = await MemoryCluster.start({
     nodes: 3,
     model,
-    settings: { partitions: 2, truncationIntervalMs: 200 },
+    settings: { ...GOING_BACK, partitions: 2, truncationIntervalMs: 200 },
   });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   const [one, other, third] = cluster.nodes as [MemoryNode, MemoryNode, MemoryNode];

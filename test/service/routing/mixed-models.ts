@@ -53,6 +53,9 @@ export const NEW_MODEL: Model = customerModel.withAggregates(
   ),
 );
 
+/** The old model lacks the masks of `extra`. */
+export const GOING_BACK = { acceptChange: ['extra'] };
+
 export const CUSTOMER_IDS = Array.from({ length: 12 }, (_, at) => `c${at}`);
 export const MASKED = { ...anyCall, principal: 'support' };
 
