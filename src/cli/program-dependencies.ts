@@ -82,6 +82,8 @@ export interface RunningNode {
   readonly aggregateTypes: readonly string[];
   /** Partitions that are damaged and not served. */
   readonly quarantined: readonly { partition: number; reason: string }[];
+  /** The node has a changed model, and serves nothing until a majority has confirmed it. */
+  readonly isModelUnconfirmed: boolean;
   /** The node is alone, and its data can be upgraded to this version's feature level. */
   readonly isUpgradeWaiting: boolean;
   /** Resolves when the node has stopped on request. Rejects when it stops after a fatal error. */

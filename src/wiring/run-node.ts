@@ -219,6 +219,9 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     get quarantined() {
       return node.quarantined;
     },
+    get isModelUnconfirmed() {
+      return !node.admission.isOpen;
+    },
     get isUpgradeWaiting() {
       return node.isUpgradeWaiting;
     },

@@ -37,11 +37,13 @@ export interface RunningNode extends AsyncDisposable {
   readonly admin: ClusterAdmin;
   /** Partitions that are damaged and not served. */
   readonly quarantined: readonly { partition: number; reason: string }[];
+  /** The node has a changed model, and serves nothing until a majority has confirmed it. */
+  readonly isModelUnconfirmed: boolean;
   /** The node is alone, and `admin.upgrade` can raise its data to this version's feature level. */
   readonly isUpgradeWaiting: boolean;
   /**
    * Resolves when the node has stopped on request. Rejects after a fatal error. If the cluster has removed the node
-   * (NODE_REMOVED), the node also stops by itself.
+   * (NODE_REMOVED) or refused its model (INVALID_MODEL), the node also stops by itself.
    */
   readonly stopped: Promise<void>;
   /** Answers the calls in progress, then releases the store. Idempotent. */

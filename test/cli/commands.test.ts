@@ -133,6 +133,7 @@ describe('ringfold start', () => {
     partitionCount: 64,
     aggregateTypes: ['customer', 'activity'],
     quarantined: [],
+    isModelUnconfirmed: false,
     isUpgradeWaiting: false,
     stopped: new Promise(() => {}),
     async stop() {
@@ -293,6 +294,15 @@ Ctrl-C stops it.
     };
     expect((await started(true)).stderr).toContain('run `ringfold upgrade --control 127.0.0.1:7501`');
     expect((await started(false)).stderr).toBe('');
+  });
+
+  it('does not call a node ready whose model is unconfirmed', async () => {
+    const running = node({ isModelUnconfirmed: true });
+    const { stdout } = await run(['start'], {
+      startNode: async () => running,
+      interrupted: AbortSignal.abort(),
+    });
+    expect(stdout).toMatch(/^Ringfold is running and waits until a majority has confirmed its model/);
   });
 
   it('tells programs in one line', async () => {

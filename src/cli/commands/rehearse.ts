@@ -127,7 +127,10 @@ async function rehearse(
       const consequences: Consequences = {
         deployment: comparison.deployment,
         refusal: comparison.refusal,
-        changes: trials.masks.changes,
+        changes: [
+          ...trials.masks.changes,
+          ...(comparison.ifStatesDiffer ?? []).filter(({ aggregate }) => tally.changed.has(aggregate)),
+        ],
         failingSegments: segments.failing,
         rebuiltSegments: segments.rebuilt,
         refusedAppends: trials.appends.refused,

@@ -57,10 +57,11 @@ export function nodeText(
   another: HostPort | undefined,
 ): string {
   const { bold, yellow } = session.colours;
-  const heading =
+  const wait =
     node.clusterId === ''
-      ? `${bold('Ringfold is running')} and ${yellow('still joining')} its cluster.`
-      : bold('Ringfold is ready.');
+      ? `${yellow('still joining')} its cluster`
+      : node.isModelUnconfirmed && `${yellow('waits')} until a majority has confirmed its model`;
+  const heading = wait ? `${bold('Ringfold is running')} and ${wait}.` : bold('Ringfold is ready.');
   return `${heading}\n${details(session, node, config)}\n\n${suggestions(session, node, another, config)}\n\nCtrl-C stops it.`;
 }
 

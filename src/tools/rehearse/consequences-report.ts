@@ -80,13 +80,11 @@ function linesOf({
   unchecked,
   refusal,
 }: Consequences): Line[] {
-  // A refusal names the changed views.
-  const listed = refusal === undefined ? changes : changes.filter(({ kind }) => kind !== 'view-changed');
   return [
     ...(refusal === undefined ? [] : [['refusal', refusal] as const]),
     ...failingSegments.map(({ segment, reason }): Line => ['segments', `${segment}: ${reason}`]),
     ...failingViews.map((failing): Line => ['failingViews', failingViewText(failing)]),
-    ...listed.map((change) => changeLine(change, changes)).filter((line) => line !== undefined),
+    ...changes.map((change) => changeLine(change, changes)).filter((line) => line !== undefined),
     ...rebuiltSegments.map((name): Line => ['views', `segment '${name}' is built again, as a backfill`]),
     ...refusedAppends.map((refused): Line => ['appends', refusedText(refused)]),
     ...unchecked.map(({ what, reason }): Line => ['unchecked', `${what}: ${reason}`]),

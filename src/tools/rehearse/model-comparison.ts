@@ -28,6 +28,8 @@ export interface ModelComparison {
   readonly unchecked: readonly Unchecked[];
   /** Why a node would not start with the new model. */
   readonly refusal?: string | undefined;
+  /** The views that read states, and keep their text and version. A function that a fold calls may have changed. */
+  readonly ifStatesDiffer?: readonly ModelChange[];
 }
 
 const NEEDS_OUTLINE =
@@ -63,19 +65,27 @@ export function compareModels(running: RunningModel, model: Model): ModelCompari
   // An outline tells views apart by their text. The record ignores its layout, and knows which views read states.
   const declaration = declarationOf(model);
   const changedIds = conflictsOf(recorded, declaration).changed.map(({ definition }) => definition.id);
-  const changedViews = viewsOf(model)
-    .filter(({ kind, name, version }) => changedIds.includes(`${kind}/${name}/${version}`))
-    .map(
-      ({ kind: view, name, version, aggregateType: aggregate }): ModelChange => ({
-        aggregate,
-        kind: 'view-changed',
-        view,
-        name,
-        version,
-      }),
-    );
-  const changes = [...comparison.changes.filter(({ kind }) => kind !== 'view-changed'), ...changedViews];
-  return { ...comparison, changes, refusal: refusalOf(recorded, declaration)?.message };
+  const changes = [
+    ...comparison.changes.filter(({ kind }) => kind !== 'view-changed'),
+    ...viewChanges(model, changedIds),
+  ];
+  const keptIds = declaration.definitions
+    .filter(({ id, parts }) => 'stateVersion' in parts && recorded.definitions.some((one) => one.id === id))
+    .flatMap(({ id }) => (changedIds.includes(id) ? [] : id));
+  const refusal = refusalOf(recorded, declaration)?.message;
+  return { ...comparison, changes, refusal, ifStatesDiffer: viewChanges(model, keptIds) };
+}
+
+function viewChanges(model: Model, ids: readonly string[]): ModelChange[] {
+  return viewsOf(model)
+    .filter(({ kind, name, version }) => ids.includes(`${kind}/${name}/${version}`))
+    .map(({ kind: view, name, version, aggregateType: aggregate }) => ({
+      aggregate,
+      kind: 'view-changed',
+      view,
+      name,
+      version,
+    }));
 }
 
 function compareOutlines(running: RunningModel, model: Model): ModelComparison {

@@ -46,6 +46,8 @@ export class RehearsalTally {
   readonly gone = new Map<string, { states: number; events: number }>();
   /** Aggregates that the current model lacks. */
   readonly added = new Set<string>();
+  /** Aggregates whose states differ. */
+  readonly changed = new Set<string>();
   /** Aggregates with retention whose states differ under the same state version. */
   readonly sameStateVersion = new Map<string, number>();
   readonly startedAtMs = performance.now();
@@ -162,6 +164,7 @@ export class Rehearsal {
     }
     const { shown, count } = stateDifferences(now.state, then.state);
     if (count === 0) return undefined;
+    tally.changed.add(aggregate);
     tally.fields.add(aggregate, now.state, then.state);
     this.options.trials.masks.compareStates(stream.aggregate, now.state, then.state);
     tally.different++;

@@ -144,10 +144,36 @@ describe('what `rehearse` names beside the states', () => {
   });
 
   it.each([
-    ['mask', RUNNING.replace("mask: ['nick'],", ''), 1],
-    ['index', RUNNING.replace('export const byNick', 'const byNick'), 9],
-  ])('is a lost %s, also in the exit code', async (_, model, exitCode) => {
-    expect(await rehearse(model)).toMatchObject({ different: 0, failing: 0, warnings: 1, exitCode });
+    // A node would refuse this model, which is a second warning.
+    ['mask', RUNNING.replace("mask: ['nick'],", ''), 2, 1],
+    ['index', RUNNING.replace('export const byNick', 'const byNick'), 1, 9],
+  ])('is a lost %s, also in the exit code', async (_, model, warnings, exitCode) => {
+    expect(await rehearse(model)).toMatchObject({ different: 0, failing: 0, warnings, exitCode });
+  });
+
+  it('is why a node would not start, which a renamed variable is not', async () => {
+    expect(await rehearse(RUNNING.replace('+ data.by', '- data.by'))).toMatchObject({
+      refusal: expect.stringMatching(
+        /index 'by-nick' has changed \(the fold of 'won'\).*--accept-change by-nick/,
+      ),
+      changes: [{ kind: 'view-changed', name: 'by-nick' }],
+      exitCode: 9,
+    });
+    const renamed = await rehearse(RUNNING.replace('({ nick }) => [nick]', '({ nick: name }) => [name]'));
+    expect([renamed.refusal, renamed.changes, renamed.exitCode]).toEqual([undefined, [], 0]);
+  });
+
+  it("is a view and a stateVersion that a fold's changed helper outdates", async () => {
+    const model = (factor: number) =>
+      `${RUNNING.replace('+ data.by', '+ FACTOR * data.by').replace('stateVersion: 1,', 'stateVersion: 1, retain: { maxAgeMs: 86400000 },')} const FACTOR = ${factor};`;
+    const node = await gameNode(model(1));
+    onTestFinished(() => node.stop());
+    const totals = await rehearse(model(2), node);
+    expect(totals).toMatchObject({
+      changes: [{ kind: 'view-changed', name: 'by-nick' }],
+      sameStateVersion: ['game'],
+    });
+    expect(totals.refusal).toBeUndefined();
   });
 
   it('is no reassurance if lookups would fail', async () => {

@@ -106,7 +106,7 @@ describe('ringfold rehearse', () => {
       failing: kinds.failing,
       missingAggregates: [{ aggregate: 'basket', states: 1, events: 1 }],
       newAggregates: ['wishlist'],
-      sameStateVersion: ['customer'],
+      sameStateVersion: [],
     });
     expect(exitCode).toBe(1);
   });
