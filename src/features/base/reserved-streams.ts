@@ -46,6 +46,7 @@ export type FeatureCalls = { -readonly [Name in FeatureCallName]: Calls[Name] } 
 
 type FeatureCallName =
   | 'get'
+  | 'getValues'
   | 'append'
   | 'checkAppends'
   | 'write'
@@ -63,6 +64,7 @@ type FeatureCallName =
 export function featureCalls(calls: () => FeatureCalls): FeatureCalls {
   return {
     get: (request, context) => calls().get(request, context),
+    getValues: (request, context) => calls().getValues(request, context),
     append: (request, context) => calls().append(markedIfHistory(request, context), context),
     checkAppends: (request, context) => calls().checkAppends(request, context),
     write: (request, context) => calls().write(markedIfHistory(request, context), context),

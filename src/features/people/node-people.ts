@@ -355,7 +355,7 @@ export class NodePeople implements People {
 
   /**
    * Looks a person up. A person whose removal is not finished is found by all its names, so that the same command can
-   * finish it.
+   * finish it. A customer with nothing but values is a person too, or a removal and an export would miss them.
    */
   async person(request: PersonRequest, caller: CallContext): Promise<Person> {
     const person = await this.services.readings.run(caller, (reading) => this.#personIn(request, reading));
@@ -374,11 +374,24 @@ export class NodePeople implements People {
     const person = await this.find(who, reading, aggregateType);
     if (person !== undefined) return await withStateOf(person);
     const name = typeof who === 'string' ? { kind: CUSTOMER_ID, value: who } : normalized(who);
-    const personId = await unfinishedRemovalOf(this.services, name, reading);
+    const personId =
+      (await unfinishedRemovalOf(this.services, name, reading)) ??
+      (typeof who === 'string' && (await this.#hasValues(who, reading)) ? who : undefined);
     if (personId === undefined) return NOBODY;
     const rest = await this.find(personId, reading, aggregateType);
     const last = { customerId: personId, kind: 'account', identifiers: [], state: NO_BYTES } as const;
     return rest === undefined ? { ...NOBODY, personId, customers: [last] } : await withStateOf(rest);
+  }
+
+  async #hasValues(customerId: string, context: CallContext): Promise<boolean> {
+    const request = {
+      customerId,
+      names: [],
+      namesOnly: true,
+      consistency: 'linearizable',
+      sessionToken: '',
+    } as const;
+    return (await this.services.streams.calls.getValues(request, context)).values.length > 0;
   }
 
   /**
