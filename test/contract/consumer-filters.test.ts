@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TakeRequest } from '../../src/core/consumers.js';
+import type { Delivery, TakeRequest } from '../../src/core/consumers.js';
 import { activity, createModel, customer } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
@@ -218,6 +218,19 @@ describe('the events of a process that has stopped', () => {
     mail.request = TAGS;
     expect((await mail.take(1)).map(nameOf)).toEqual(['bob 0']);
     expect(await mail.view()).not.toHaveProperty('unserved');
+  });
+
+  it('arrive without a value that was redacted while they waited', async () => {
+    const mail = await withoutTags();
+    await mail.append('bob', TAGGED);
+    await mail.append('bob');
+    await expect.poll(async () => (await mail.view())?.behindMs).toBeGreaterThan(0);
+    await idle(mail);
+    const redaction = { revision: 0, path: ['tag'], replacement: utf8Bytes('"gone"') };
+    await mail.node.store.redact({ customerId: 'bob', aggregateType: 'customer', ...redaction }, anyCall);
+    mail.request = TAGS;
+    const [{ subject }] = (await mail.take(1)) as [Delivery];
+    expect(subject.kind === 'event' && utf8Text(subject.event.data)).toBe('{"tag":"gone"}');
   });
 
   it('are skipped after `narrow`, also on a new leader', async () => {

@@ -20,12 +20,13 @@ import {
   isSettled,
   keyOf,
   originOf,
+  type QueuedEvent,
   storedMessage,
   succeeded,
   type WorkItem,
   withoutTimer,
 } from './stream-progress.js';
-import { isGone, type StreamName } from './stream-reads.js';
+import { eventRedactedAtIndex, isGone, type StreamName } from './stream-reads.js';
 import { TRACKED_STREAMS_MAX } from './stream-schedule.js';
 import type { ChangeFate } from './stream-state-rows.js';
 
@@ -194,6 +195,11 @@ export class Dispatcher {
         consumer.notifyReady();
         return undefined;
       }
+      const rereading = item.kind === 'timer' ? undefined : this.#rereadIfRedacted(name, item);
+      if (rereading !== undefined) {
+        rereading.then(() => this.release(lane), pacer.fail);
+        return undefined;
+      }
       const delivery = {
         key: keyOf(consumer.name, item, environment.digest),
         attempt: item.attempts + 1,
@@ -208,6 +214,17 @@ export class Dispatcher {
     }
     this.lanes.release(lane);
     return undefined;
+  }
+
+  /** An event can wait in memory for any time, and a value that was redacted meanwhile must not reach a handler. */
+  #rereadIfRedacted(name: StreamName, item: QueuedEvent): Promise<void> | undefined {
+    const { revision } = item.event;
+    const index = eventRedactedAtIndex(this.context.scope, name, revision);
+    if (index <= (item.redactedAtIndex ?? 0)) return undefined;
+    return this.parts.reader.nextEvent(name, revision, 'any').then((event) => {
+      if (event?.revision === revision) item.event = event;
+      item.redactedAtIndex = index;
+    });
   }
 
   /** Keeps the stream's rows readable for as long as the lane exists. Returns a promise if they must be fetched. */

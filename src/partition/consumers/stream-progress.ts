@@ -40,11 +40,18 @@ const PARKED_WRITE_OVERHEAD_BYTES = 512;
 /** The stream's next event has not failed, but is read from the stream instead of the feed. */
 export const NEXT_FROM_STREAM: WaitingEvent = { attempts: 0, message: '', retryAtMs: 0 };
 
+export interface QueuedEvent {
+  event: RecordedEvent;
+  /** The index of the redaction for which `event` was last read again. */
+  redactedAtIndex?: number;
+  attempts: number;
+}
+
 /** What a consumer is called for. */
 export type WorkItem =
-  | { readonly kind: 'event'; readonly event: RecordedEvent; readonly place: Place; attempts: number }
+  | (QueuedEvent & { readonly kind: 'event'; readonly place: Place })
   /** Read from its stream, because it or an earlier event has failed, or because a timer waits for it. */
-  | { readonly kind: 'again'; readonly event: RecordedEvent; readonly isParked: boolean; attempts: number }
+  | (QueuedEvent & { readonly kind: 'again'; readonly isParked: boolean })
   | {
       readonly kind: 'timer';
       readonly aggregateType: string;

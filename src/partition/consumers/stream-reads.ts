@@ -42,6 +42,17 @@ export function removedAtIndex(scope: PartitionScope, name: StreamName): number 
   );
 }
 
+/** The index of an event's latest redaction, or 0. */
+export function eventRedactedAtIndex(scope: PartitionScope, name: StreamName, revision: number): number {
+  const address = addressOf(name);
+  if (!scope.customer(address)?.hasTombstone) return 0;
+  const redactions = scope.tombstone(address)?.redactions;
+  return (
+    redactions?.find((one) => one.aggregateType === name.aggregateType && one.revision === revision)?.index ??
+    0
+  );
+}
+
 /** The first stored event from a revision on that passes the test. */
 export async function findEvent(
   scope: PartitionScope,
