@@ -366,21 +366,28 @@ describe('a build over a truncated stream', () => {
     expect(await statusOf('net')).toMatchObject({ isPartial: true, isChanged: false, stoppedBy: '' });
   });
 
-  it('gives no counts of an index that is partial', async () => {
+  it('gives no counts and no customers of a partial index, until its definition accepts that', async () => {
     const histories = await exported();
-    const byCents = defineIndex({
-      name: 'cents',
-      version: 1,
-      of: usage,
-      events: ['charged'],
-      eventKeys: () => ['all'],
-    });
+    const byCents = (retainedOnly: boolean) =>
+      defineIndex({
+        name: 'cents',
+        version: 1,
+        of: usage,
+        events: ['charged'],
+        eventKeys: () => ['all'],
+        retainedOnly,
+      });
+    const search = () =>
+      onceBuilt(() => node.queries.find({ ...ALL, index: 'cents', keys: { equals: 'all' } }, anyCall));
     const counts = () => onceBuilt(() => node.queries.readTotals({ ...ALL, index: 'cents' }, anyCall));
     database = newDatabase();
-    await start([byCents]);
+    await start([byCents(false)]);
     await counts();
     for (const history of histories) await node.store.restore(history, anyCall);
-    await expect(counts()).rejects.toThrow('lacks truncated events');
+    for (const read of [counts, search, () => found('cents')])
+      await expect(read()).rejects.toThrow('lacks truncated events');
+    await start([byCents(true)]);
+    expect((await search()).customers).toHaveLength(2);
   });
 
   it('is partial after an import during its first step', async () => {

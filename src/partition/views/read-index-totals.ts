@@ -3,12 +3,10 @@
  * amounts has a row with each key's count and sum. In any other index, a key's own posting has the count.
  */
 import { decodeSum, encodeSum } from '../../codec/derived-rows.js';
-import { RingfoldError } from '../../core/errors.js';
 import { addSums, type KeyPage, type KeyQuery, type KeyRow, NO_PAGE } from '../../core/key-pages.js';
 import { decodeKey, encodeKey } from '../../core/model/ordered-key.js';
-import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { Index } from '../../core/model/view-types.js';
-import { type CheckpointRecord, hasAmounts, isPartial, type Sum } from '../../core/stream/checkpoints.js';
+import { type CheckpointRecord, hasAmounts, type Sum } from '../../core/stream/checkpoints.js';
 import { areShortBytesEqual, NO_BYTES } from '../../lib/binary/bytes.js';
 import type { PartitionScope } from '../partition-scope.js';
 import { parseDerivedKey } from '../rows/keys.js';
@@ -25,7 +23,6 @@ type Counted = readonly [key: Uint8Array, total: Sum];
 /**
  * The partition must have no rows of customers that a split has moved away.
  * @param query with `equals` if it names exactly one stored key
- * @throws FOLD_FAILED if the totals would lack truncated events
  */
 export async function readIndexTotals(
   scope: PartitionScope,
@@ -33,7 +30,6 @@ export async function readIndexTotals(
   record: CheckpointRecord,
   query: KeyQuery & { readonly equals: Uint8Array | undefined },
 ): Promise<KeyPage> {
-  if (isPartial(record) && needsAllEvents(index)) throw lacksEvents(index);
   const { number } = record;
   if (mayHaveRemoved(scope, record)) {
     const ones = async function* (): AsyncIterable<Counted> {
@@ -100,13 +96,4 @@ function rowOf(scope: PartitionScope, kind: 'posting' | 'sum', checkpoint: numbe
 
 function withoutSum(customers: number): Sum {
   return { customers, sum: 0n };
-}
-
-function lacksEvents({ name, version }: Index): RingfoldError {
-  return new RingfoldError(
-    'FOLD_FAILED',
-    `index '${name}' version ${version} lacks truncated events, so its totals would be too low. To count what is ` +
-      'left, set `retainedOnly` and raise its version',
-    { details: { index: name, version } },
-  );
 }

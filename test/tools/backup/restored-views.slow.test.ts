@@ -34,12 +34,15 @@ const scale = defineAggregate({
 });
 const from = { aggregate: scale };
 const sum = (a: number, b: number) => a + b;
-const parcels = defineIndex({
-  name: 'parcel',
-  version: 1,
-  of: scale,
-  eventKeys: ({ data }) => [data.parcel],
-});
+const parcelIndex = (retainedOnly: boolean) =>
+  defineIndex({
+    name: 'parcel',
+    version: 1,
+    of: scale,
+    eventKeys: ({ data }) => [data.parcel],
+    retainedOnly,
+  });
+const parcels = parcelIndex(false);
 const perScale = defineProjection({
   name: 'per-scale',
   version: 1,
@@ -208,19 +211,30 @@ describe('indexes and projections after a restore', () => {
         const scrub = await source.run(['backup', 'scrub', dirname(first), '--removed-before', '0s']);
         expect(scrub.exitCode, scrub.stderr).toBe(0);
       }
-      const target = await TestCluster.start({ partitions: 2, aggregates });
-      await (how === 'until' ? target.restore(later, '--until', until.toISOString()) : target.restore(first));
+      const restore = async (index: typeof parcels) => {
+        const own = aggregates.map((one) => (one === parcels ? index : one));
+        const cluster = await TestCluster.start({ partitions: 2, aggregates: own });
+        await (how === 'until'
+          ? cluster.restore(later, '--until', until.toISOString())
+          : cluster.restore(first));
+        return cluster;
+      };
+      let target = await restore(parcels);
+      const { stdout } = await target.run(['status']);
+      expect(stdout.match(/'[\w-]+' version 1 is partial/g)).toEqual(
+        customerId === 'dock' ? ["'parcel' version 1 is partial"] : null,
+      );
+      if (customerId === 'dock') {
+        await expect(answers(target.client)).rejects.toThrow('lacks truncated events');
+        target = await restore(parcelIndex(true));
+      }
 
       const retained = await collect(source.client.read('dock', ofScale));
       const isLost = (entry: string) =>
         customerId === 'dock' && Number(/^d(\d+) dock/.exec(entry)?.[1]) < retained[0]!.revision;
       const expected = await answers(source.client);
-      const parcels = expected.parcels.filter((entry) => !isLost(entry));
-      expect(await answers(target.client)).toEqual({ ...expected, parcels });
-      const { stdout } = await target.run(['status']);
-      expect(stdout.match(/'[\w-]+' version 1 is partial/g)).toEqual(
-        customerId === 'dock' ? ["'parcel' version 1 is partial"] : null,
-      );
+      const kept = expected.parcels.filter((entry) => !isLost(entry));
+      expect(await answers(target.client)).toEqual({ ...expected, parcels: kept });
     },
   );
 
