@@ -228,6 +228,7 @@ export const WARNING_MEANINGS: Readonly<Record<string, Readonly<Record<string, s
     'name-stays': 'A customer keeps the billing name of an order that has moved.',
     'order-cancelled': 'An order is cancelled, because it is a draft, failed or deleted.',
     'order-stays': 'An order stays placed, although the file says otherwise.',
+    'orders-not-searched': 'Your index `order` fails, so an order may count twice.',
     'paid-by-other-id': 'Two sources name different customers for a sale, which counts once.',
     'payment-derived': 'The stored payment stays, although the file implies a lower one.',
     'payment-stays': 'An order stays paid, although the file has it as unpaid.',

@@ -1,6 +1,9 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin, customer, defineIndex } from '../../src/client/index.js';
 import { runAt, startRealNode } from '../support/real-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 /** Replaces a built-in index with one that fails for every customer. */
 const failing = (name: string) =>
@@ -38,6 +41,21 @@ it('reports and removals go on while the indexes that replace the built-in ones 
   for (const person of ['email=bo@example.com', 'ana'])
     expect(await runAt(node, ['remove', '--person', person, '--yes'])).toMatchObject({ exitCode: 0 });
   expect(await client.find('email', {}).toArray()).toEqual([]);
+});
+
+it('an import of orders goes on without a failing index `order`, and says so', async () => {
+  const node = await startRealNode({ partitions: 1, aggregates: [failing('order')] });
+  onTestFinished(() => node.stop());
+  await using client = connect(node.address);
+  await client.append('ana', { type: 'registered', data: {} });
+  const file = join(await temporaryDirectory(), 'orders.csv');
+  const lines = [
+    'Name,Email,Financial Status,Currency,Total,Created at,Lineitem quantity,Lineitem name,Lineitem price',
+    '#1001,bo@example.com,paid,EUR,10.00,2026-01-05 10:00:00 +0000,1,Cup,10.00',
+  ];
+  await writeFile(file, `${lines.join('\n')}\n`);
+  const { exitCode, stdout, stderr } = await runAt(node, ['import', file, '--mapping', 'shopify-orders']);
+  expect([exitCode, stdout + stderr]).toEqual([0, expect.stringContaining('index `order` fails')]);
 });
 
 it('names the customer only to an account that may read it', async () => {

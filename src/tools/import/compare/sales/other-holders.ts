@@ -61,6 +61,11 @@ export class OtherHolders {
     this.#payments = new IndexLookup(store, callOptions, 'payment', (key) => key);
   }
 
+  /** Whether a model's own index `order` has failed, so that no further orders are searched. */
+  get lacksOrders(): boolean {
+    return this.#orders.refusal?.code === 'FOLD_FAILED';
+  }
+
   /** Returns the candidates for each of the wanted records. */
   async of(wanted: readonly Wanted[], mayMove: boolean): Promise<Holders[]> {
     if (this.#orders.isEmpty && this.#payments.isEmpty)

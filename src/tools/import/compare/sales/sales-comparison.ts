@@ -35,6 +35,7 @@ import {
   DATE_NOT_KEPT,
   GUESTS_AS_CUSTOMER,
   NAME_STAYS,
+  ORDERS_NOT_SEARCHED,
   PAYMENTS_NOT_SEARCHED,
   TRUNCATED,
 } from './sales-remarks.js';
@@ -218,6 +219,7 @@ export class SalesComparison implements Comparison {
     );
     for (const [at, { hasMore }] of holders.entries())
       if (hasMore) this.#remarks.add(COMMON_ID, parts[at]!.appends[0]!);
+    if (this.#holders.lacksOrders) this.#remarks.add(ORDERS_NOT_SEARCHED, sales[0]!);
     if (this.#holders.isIncomplete) this.#remarks.add(PAYMENTS_NOT_SEARCHED, sales[0]!);
     return new Map(
       parts.map(({ record, appends }, at) => [appends[0]!, { record, appends, ...holders[at]! }]),

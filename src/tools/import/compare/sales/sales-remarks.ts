@@ -127,6 +127,13 @@ export const PAID_BY_OTHER_ID: Remark = {
     '--as-of and --on-change correct.',
 };
 
+export const ORDERS_NOT_SEARCHED: Remark = {
+  code: 'orders-not-searched',
+  text: () =>
+    "The model's index `order` fails, so an order that another customer already has may count twice. " +
+    'Repair the index as `ringfold status` says before you import more orders.',
+};
+
 export const PAYMENTS_NOT_SEARCHED: Remark = {
   code: 'payments-not-searched',
   text: () =>
