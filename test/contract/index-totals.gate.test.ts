@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { IndexTotal, TotalsRequest } from '../../src/core/customer-queries.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { createModel, defineAggregate, defineIndex, z } from '../../src/core/model/index.js';
@@ -7,12 +7,14 @@ import type { Index } from '../../src/core/model/view-types.js';
 import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { onceBuilt } from '../support/once-built.js';
-import { anyCall } from '../support/open-node.js';
+import { anyCall, openTestNodeWith } from '../support/open-node.js';
+import { storeAtPreviousLevel } from '../support/previous-level.js';
 import { anAppend, anEvent, aRemove } from '../support/store-requests.js';
 import { times } from '../support/thorough.js';
-import { newDatabase, openNode } from './engine.js';
+import { type NodeOptions, newDatabase, onEmbeddedEngine, openNode } from './engine.js';
 
 type Line = [key: string, amount: unknown];
+type Change = [name: string, first: Index, changed: Index, sum: number | undefined];
 const aggregateType = 'account';
 const account = defineAggregate({
   type: aggregateType,
@@ -26,8 +28,8 @@ const plain = defineIndex({ ...ofAccount, name: 'plain', keys: ({ lines }) => li
 
 let node: RingfoldNode;
 let database = newDatabase();
-const open = async (indexes: Index[] = [sums, plain]) => {
-  node = await openNode({ database, model: createModel([account], indexes) });
+const open = async (indexes: Index[] = [sums, plain], options: NodeOptions = {}) => {
+  node = await openNode({ database, model: createModel([account], indexes), ...options });
 };
 const close = async () => {
   await node.close();
@@ -188,44 +190,74 @@ describe('the totals of an index', () => {
     amounts: ({ lines }) => lines.map(([key, amount]) => [key, 2 * Number(amount)]),
   });
   const withoutAmounts = { ...plain, name: 'sums' };
-  const restart = async (indexes: Index[]) => {
-    await node.close();
-    await open(indexes);
-  };
-
-  it.each([
-    ['other amounts', sums, doubled, 8],
+  const changesOfKind: Change[] = [
     ['keys for amounts', sums, withoutAmounts, 8],
     ['amounts for keys', withoutAmounts, sums, undefined],
-  ])(
-    'fail after a change to %s without a new version, and are right when it is undone',
-    async (_, first, changed, sum) => {
-      await open([first]);
-      await set('ada', [['a', 7]]);
-      await totals('sums');
-      await restart([changed]);
-      await set('ada', [['a', 8]]);
-      await expect(totals('sums')).rejects.toThrow('Raise its version, or undo the change');
+  ];
+  const changes: Change[] = [['other amounts', sums, doubled, 8], ...changesOfKind];
+  const restart = async (indexes: Index[], options: NodeOptions = {}) => {
+    await node.close();
+    await open(indexes, options);
+  };
+  const fill = async (index: Index) => {
+    await open([index]);
+    await set('ada', [['a', 7]]);
+    await totals('sums');
+  };
+  const expectStopUntilUndone = async ([, first, changed, sum]: Change, options: NodeOptions = {}) => {
+    await fill(first);
+    await restart([changed], options);
+    await set('ada', [['a', 8]]);
+    await expect(totals('sums')).rejects.toThrow('Raise its version, or undo the change');
+    await restart([first]);
+    expect(await totals('sums')).toEqual([{ key: 'a', customers: 1, sum }]);
+  };
+
+  it.for(changes)(
+    'stay right when a node is refused for a change to %s without a new version',
+    async ([, first, changed, sum]) => {
+      await fill(first);
+      const refused = Promise.withResolvers();
+      await restart([changed], { onFatal: refused.resolve });
+      expect(await refused.promise).toMatchObject({
+        code: 'INVALID_MODEL',
+        message: expect.stringContaining("index 'sums' has changed"),
+      });
       await restart([first]);
+      await set('ada', [['a', 8]]);
       expect(await totals('sums')).toEqual([{ key: 'a', customers: 1, sum }]);
     },
   );
 
-  it('get no amounts of a changed definition from a redaction', async () => {
-    await open([sums]);
-    await set('ada', [['a', 7]]);
-    await totals('sums');
-    await restart([doubled]);
-    const redaction = { revision: 0, path: ['lines', '0', '1'], replacement: utf8Bytes('1') };
-    await node.store.redact({ customerId: 'ada', aggregateType, ...redaction }, anyCall);
-    await restart([sums]);
-    expect(await totals('sums')).toEqual([{ key: 'a', customers: 1, sum: 1 }]);
+  it.for(changesOfKind)('fail after an accepted change to %s, and are right when it is undone', (change) =>
+    expectStopUntilUndone(change, { settings: { acceptChange: ['sums'] } }),
+  );
+
+  onEmbeddedEngine(() => {
+    describe('before the cluster records its model', () => {
+      beforeEach(async () => {
+        const store = await storeAtPreviousLevel(4);
+        database.openNode = (features, options) => openTestNodeWith(features, { ...options, store });
+      });
+
+      it.for(changes)(
+        'fail after a change to %s without a new version, and are right when it is undone',
+        (change) => expectStopUntilUndone(change),
+      );
+
+      it('get no amounts of a changed definition from a redaction', async () => {
+        await fill(sums);
+        await restart([doubled]);
+        const redaction = { revision: 0, path: ['lines', '0', '1'], replacement: utf8Bytes('1') };
+        await node.store.redact({ customerId: 'ada', aggregateType, ...redaction }, anyCall);
+        await restart([sums]);
+        expect(await totals('sums')).toEqual([{ key: 'a', customers: 1, sum: 1 }]);
+      });
+    });
   });
 
   it('are not answered by an earlier version without amounts', async () => {
-    await open([withoutAmounts]);
-    await set('ada', [['a', 7]]);
-    await totals('sums');
+    await fill(withoutAmounts);
     await restart([withoutAmounts, { ...sums, version: 2 }]);
     expect(await totals('sums')).toEqual([{ key: 'a', customers: 1, sum: 7 }]);
   });

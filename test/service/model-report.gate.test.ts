@@ -80,6 +80,8 @@ it('a rollout in two steps causes warnings, and neither a problem nor an error i
   );
   expect(await metrics(1)).toContain('ringfold_previous_model 1');
   await restart(withPreviousModel(after, before), 0);
+  // The first node in step two drops the stage of the previous model, for all.
+  cluster.nodes[1]!.settings.acceptChange = ['before'];
   await restart(after, 1);
   expect(await findings()).toEqual(lines(/^warning: .* first step on nodes 0, 2:/));
   await restart(after, 0, 2);

@@ -17,15 +17,18 @@ const changed = ([vendor, topic, order]: Hook, changes: object): Hook => [
   { ...order, ...changes },
 ];
 
+function withRule(allow: () => true | string) {
+  const events = { 'order-voided': { allow }, 'payment-corrected': { allow } };
+  return [customer.extend({ stateVersion: 1, initial: {}, events })];
+}
+
 export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOptions>): void {
   let connected: ConnectedShop;
   let isRefused = false;
   let number = 100;
 
   beforeAll(async () => {
-    const rule = { allow: () => !isRefused || 'not now' };
-    const events = { 'order-voided': rule, 'payment-corrected': rule };
-    const aggregates = [customer.extend({ stateVersion: 1, initial: {}, events })];
+    const aggregates = withRule(() => !isRefused || 'not now');
     connected = await ConnectedShop.start({ ...(await engineOptions()), aggregates });
   });
   afterAll(() => connected.shop.close());
@@ -204,7 +207,13 @@ export function testUnfinishedSales(engineOptions: () => Promise<StartNodeOption
     const backup = join(await temporaryDirectory(), 'backup');
     expect(await run('backup', backup)).toMatchObject({ exitCode: 0 });
     const formerId = (await connected.idOf({ email: buyers[0] }))!;
-    await using restored = await BackedUpNode.start({ ...(await engineOptions()), partitions: 3 });
+    // The source still refuses the move, so only the restored cluster can finish it.
+    const aggregates = withRule(() => true);
+    await using restored = await BackedUpNode.start({
+      ...(await engineOptions()),
+      partitions: 3,
+      aggregates,
+    });
     await restored.must('restore', backup);
     await expect.poll(() => restored.client.orders(formerId), PATIENTLY).toEqual([]);
     expect(await restored.client.orders({ email: buyers[1] })).toMatchObject([{ netSalesMinor: 4000 }]);

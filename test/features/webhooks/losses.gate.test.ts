@@ -10,17 +10,18 @@ import { CHANGED, EMAIL } from './payloads.js';
 
 it("a webhook that the model has lost is in status and the metrics after the model's mend, until it is dismissed", async () => {
   const options = { ephemeral: false, dataDir: await temporaryDirectory(), partitions: 1 };
-  const keep = () => {
-    throw new TypeError('broken');
-  };
-  const vendors = await ConnectedShop.start({
+  const withStage = (keep: () => boolean) => ({
     ...options,
     intake: [filter({ name: 'staff', of: customer, keep })],
   });
+  const broken = () => {
+    throw new TypeError('broken');
+  };
+  const vendors = await ConnectedShop.start(withStage(broken));
   const results = await vendors.send(wooOrder(1, EMAIL, CHANGED)).finally(() => vendors.shop.close());
   expect(results).toEqual(['rejected']);
 
-  await using node = await startRealNode({ ...options, trackingListen: '127.0.0.1:0' });
+  await using node = await startRealNode({ ...withStage(() => true), trackingListen: '127.0.0.1:0' });
   const command = (...words: string[]) => run(words, { adminAt: () => connectAdmin(node.controlAddress) });
   const status = async () => (await command('status', '--json')).stdout;
   const metrics = async () => (await fetch(`http://${node.metricsAddress}/metrics`)).text();

@@ -1,8 +1,9 @@
 import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { customer, defineAggregate, defineProjection, z } from '../../../src/core/model/index.js';
 import { segmentEvents } from '../../../src/core/model/segment-events.js';
+import { isPartFile } from '../../../src/tools/backup/format/manifest.js';
 import { collect } from '../../support/collect.js';
 import { TestCluster } from '../../support/restoring.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -154,8 +155,9 @@ it.each(['before', 'after'])(
       const raised = await startAt(dataDir, 2);
       const isDropped = async () => {
         const files = await unpackedFiles(await raised.backUp());
-        // Only the tombstone still names it.
-        return [...files.values()].join().match(/projection\/revenue\/1/g)?.length === 1;
+        // In the parts, only the tombstone still names it. The manifest has it among the recorded definitions.
+        const parts = [...files].flatMap(([path, text]) => (isPartFile(basename(path)) ? text : []));
+        return parts.join().match(/projection\/revenue\/1/g)?.length === 1;
       };
       await waitUntil(isDropped, 'the end of the first build');
       await raised.destroy();
