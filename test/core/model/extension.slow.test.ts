@@ -44,8 +44,8 @@ it('works with imports, indexes, persons, SQL, redactions and removals', async (
 
 it('folds stored events again when it is added and when it is taken away', async () => {
   const dataDir = await temporaryDirectory();
-  const earnTen = async (files: string[]) => {
-    const { node, client } = await startSqlNode({ dataDir, ephemeral: false, model: files });
+  const earnTen = async (files: string[], acceptChange: string[] = []) => {
+    const { node, client } = await startSqlNode({ dataDir, ephemeral: false, model: files, acceptChange });
     await client.append(ANA, Array(10).fill(points('earned', 1)));
     const lookup = await client.get(ANA);
     await node.stop();
@@ -53,7 +53,7 @@ it('folds stored events again when it is added and when it is taken away', async
   };
   await earnTen([]);
   expect(await earnTen(model)).toMatchObject({ points: 20, lifetimePoints: 20 });
-  expect(await earnTen([])).toEqual({ ...customer.initial, points: 30 });
+  expect(await earnTen([], ['customer'])).toEqual({ ...customer.initial, points: 30 });
 });
 
 it('takes an append without a version for the default one, and a typed append for the newest', async () => {

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { openDataDirectory } from '../../../src/adapters/data-directory/open-data-directory.js';
 import type { Client } from '../../../src/client/types.js';
 import { encodeCheckpointsChunk } from '../../../src/codec/checkpoints-chunk.js';
@@ -14,9 +14,13 @@ import { utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { dropCheckpoints } from '../../../src/partition/write/save-checkpoints.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { collect } from '../../support/collect.js';
-import { openTestNode } from '../../support/open-node.js';
+import { runBackup } from '../../support/node-backups.js';
+import { onceBuilt } from '../../support/once-built.js';
+import { anyCall, openTestNode } from '../../support/open-node.js';
 import { onNodeOpened } from '../../support/opened-nodes.js';
+import { storeAtPreviousLevel } from '../../support/previous-level.js';
 import { TestCluster } from '../../support/restoring.js';
+import { anAppend, anEvent } from '../../support/store-requests.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { waitUntil } from '../../support/wait-until.js';
 
@@ -50,7 +54,7 @@ const perScale = defineProjection({
   initial: 0,
   add: (count) => count + 1,
 });
-const byWeight = (version = 1) =>
+const byWeight = (version = 1, add = (count: number) => count + 1) =>
   defineProjection({
     name: 'by-weight',
     version,
@@ -58,7 +62,7 @@ const byWeight = (version = 1) =>
     initial: 0,
     merge: sum,
     key: ({ data }) => data.grams,
-    add: (count) => count + 1,
+    add,
   });
 const recent = defineProjection({
   name: 'recent',
@@ -364,15 +368,35 @@ describe('indexes and projections after a restore', () => {
     const target = await TestCluster.start({
       partitions: 3,
       aggregates: [scale, reworded, byWeight(2), recent],
+      acceptChange: ['per-scale'],
     });
     const notes = await target.restore(directory);
     expect(notes).toContain("model has no index 'parcel', so it cannot be read");
     expect(notes).toMatch(/another definition of the projection 'by-weight'.*It is rebuilt/);
-    expect(notes).toContain("projection 'per-scale' has other functions");
-    expect(notes).not.toContain('recent');
+    expect(notes).not.toMatch(/recent|per-scale/);
     expect(await target.client.for('per-scale').get('dock')).toBe(32);
     const retained = await collect(target.client.read('dock', ofScale));
     expect(await target.client.for('by-weight').get(5)).toBe(retained.length);
+  });
+
+  it('are kept with a note if their functions differ from those of a backup without a recorded model', async () => {
+    const source = await openTestNode({
+      store: await storeAtPreviousLevel(1),
+      model: builtInModel.withAggregates([scale], [byWeight()]),
+    });
+    onTestFinished(() => source.close());
+    await source.start({ client: 'localhost:1', control: 'localhost:2' });
+    const weighed = anEvent('weighed', { parcel: 'p', grams: 5 });
+    await source.store.append(anAppend('dock', [weighed], { aggregateType: 'scale' }), anyCall);
+    const request = { projection: 'by-weight', keys: {}, limit: 1, pageToken: '', isDescending: false };
+    await onceBuilt(() => source.store.readProjection(request, anyCall));
+    const directory = join(await temporaryDirectory(), 'backup');
+    await runBackup(source, [directory]);
+
+    const tenfold = byWeight(1, (count) => count + 10);
+    const target = await TestCluster.start({ partitions: 2, aggregates: [scale, tenfold] });
+    expect(await target.restore(directory)).toContain("projection 'by-weight' has other functions");
+    expect(await target.client.for('by-weight').get(5)).toBe(1);
   });
 
   it('keep the mark of a customer that an index has left out', async () => {
