@@ -217,14 +217,11 @@ describe('the totals of an index', () => {
     'stay right when a node is refused for a change to %s without a new version',
     async ([, first, changed, sum]) => {
       await fill(first);
-      const refused = Promise.withResolvers();
-      await restart([changed], { onFatal: refused.resolve });
-      expect(await refused.promise).toMatchObject({
-        code: 'INVALID_MODEL',
-        message: expect.stringContaining("index 'sums' has changed"),
-      });
-      await restart([first]);
       await set('ada', [['a', 8]]);
+      // PostgreSQL refuses the node as it opens, and the embedded engine refuses its calls.
+      const serving = restart([changed], { onFatal: () => undefined }).then(() => set('ada', [['a', 9]]));
+      await expect(serving).rejects.toThrow("index 'sums' has changed");
+      await restart([first]);
       expect(await totals('sums')).toEqual([{ key: 'a', customers: 1, sum }]);
     },
   );
