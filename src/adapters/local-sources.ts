@@ -5,7 +5,6 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, extname, join, resolve, sep } from 'node:path';
-import { sourceTokens } from '../core/model/source-tokens.js';
 import { codeFingerprintOf } from '../core/model/state-code.js';
 
 const EXTENSIONS = ['.ts', '.mts', '.cts', '.tsx', '.js', '.mjs', '.cjs', '.json'];
@@ -14,7 +13,7 @@ const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"`](\.\.?(?:\/[^'"`
 /** Node's cache of CommonJS modules, which the model loader uses too. */
 export const moduleCache = createRequire(import.meta.url).cache;
 
-/** The fingerprint of each file, by its real path. It ignores the layout, the comments and the place of a file. */
+/** The fingerprint of each file, by its real path. It ignores the line endings and the place of a file. */
 export type Sources = ReadonlyMap<string, number>;
 
 /** A cached module keeps the code that it was loaded with, even if its files have changed since. */
@@ -39,7 +38,9 @@ function sourcesOf(roots: readonly string[]): Sources {
   const paths = new Set(roots.map(realPathOf));
   for (const path of paths)
     for (const imported of importedPaths(path).filter(isFile)) paths.add(realPathOf(imported));
-  return new Map([...paths].map((path) => [path, codeFingerprintOf(sourceTokens(sourceOf(path)))]));
+  return new Map(
+    [...paths].map((path) => [path, codeFingerprintOf(sourceOf(path).replaceAll('\r\n', '\n'))]),
+  );
 }
 
 /** The files that the relative imports of a file mean. For a missing one, it returns all names that it may get. */

@@ -317,6 +317,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       jobs: this.jobs,
     });
     const queries = new KeyQueries({
+      admission,
       builds,
       viewVersions,
       viewProblems,
@@ -332,6 +333,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     void builds.retireReplacedViews(stopping);
     const clashes = new ClashCount({ indexes: parts.model.indexes, ownership, queries, clock });
     this.consumers = new Consumers({
+      admission,
       engine,
       partitions: local,
       store: { write: (request, context) => this.store.write(request, context) },

@@ -33,10 +33,15 @@ async function modelFile(changes: Partial<Record<keyof typeof FILES, string>> = 
 
 const fingerprintOf = async (path: string) => (await loadModel([path])).aggregate('wallet').codeFingerprint;
 
-it('the fingerprint of states covers the imported files, but not their place, layout or comments', async () => {
+it('the fingerprint of states covers the imported files, but not their place or line endings', async () => {
   const first = await fingerprintOf(await modelFile());
-  const formatted = `// Fees\r\n${FILES['lib/fee.ts'].replaceAll("'", '"').replaceAll(';', '\r\n')}`;
-  expect(await fingerprintOf(await modelFile({ 'lib/fee.ts': formatted }))).toBe(first);
+  const withCrLf = FILES['model.ts'].replaceAll('\n', '\r\n');
+  expect(await fingerprintOf(await modelFile({ 'model.ts': withCrLf }))).toBe(first);
+  const withPattern = async (pattern: string) =>
+    fingerprintOf(
+      await modelFile({ 'lib/fee.ts': `export const fee = (cents: number) => +${pattern}.test('');` }),
+    );
+  expect(await withPattern('/a b/')).not.toBe(await withPattern('/a  b/'));
   for (const changes of [
     { 'lib/fee.ts': FILES['lib/fee.ts'].replace('*', '/') },
     { 'rates.json': '{ "fee": 0.2 }' },

@@ -122,8 +122,8 @@ describe('a changed fold', () => {
 });
 
 describe('a view without a new version', () => {
-  const upcast = (from1: (data: object) => object) =>
-    withEvents({ paid: { ...paid, version: 2, upcast: { 1: from1 } } });
+  const upcast = (from1: (data: object) => object, others: object = {}) =>
+    withEvents({ ...others, paid: { ...paid, version: 2, upcast: { 1: from1 } } });
   const onState = (of: Aggregate) => modelOf(of, [totalIndex(of as never)]);
   const sum = (aggregate: Aggregate, add: (total: number, event: never) => number) =>
     modelOf(aggregate, [
@@ -150,7 +150,20 @@ describe('a view without a new version', () => {
     ['initial', onState(aWallet()), onState(aWallet({ initial: { total: 1 } }))],
     ['stateVersion', onState(aWallet()), onState(aWallet({ stateVersion: 2 }))],
     [
-      "the upcaster of 'paid' version 1",
+      "the upcasters of 'paid'",
+      sum(aWallet(), ofData),
+      sum(
+        upcast(() => ({ amount: 1 })),
+        ofData,
+      ),
+    ],
+    [
+      "the upcasters of 'paid'",
+      onState(withEvents({ '*': paid })),
+      onState(upcast(() => ({ amount: 1 }), { '*': paid })),
+    ],
+    [
+      "the upcasters of 'paid'",
       sum(
         upcast((data) => data),
         ofData,
@@ -179,11 +192,11 @@ describe('a view without a new version', () => {
       sum(aWallet({ stateVersion: 2, events: { paid: paidTwice } }), ofData),
     ],
     [
-      'a new version of an event',
-      sum(aWallet(), ofData),
+      'a new version of an event whose data it does not read',
+      sum(aWallet(), (count) => count + 1),
       sum(
         upcast((data) => data),
-        ofData,
+        (count) => count + 1,
       ),
     ],
     [

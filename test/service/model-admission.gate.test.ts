@@ -2,6 +2,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { customerModel, defineIndex, type Model } from '../../src/core/model/index.js';
 import { withPreviousModel } from '../../src/core/model/rollout.js';
 import { parseJsonBytes } from '../../src/lib/binary/bytes.js';
+import { sleep } from '../../src/ports/clock.js';
+import { RESTART_MS_MAX } from '../../src/service/folds/model-admission.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { clusterAtPreviousLevel } from '../support/previous-level.js';
@@ -82,6 +84,22 @@ it('refuses no restart and no rollback in a rollout, but the old model after its
     /lacks .* the rules of aggregate 'wallet'.*--model.*--accept-change wallet/,
   );
   expect(await restart(0, stepOne)).toBeUndefined();
+});
+
+it('records a guard some minutes after the last node of the old model was removed', async () => {
+  const { cluster, restart } = await start(PLAIN);
+  for (const at of [0, 1]) await restart(at, GUARDED);
+  const { node } = cluster.nodes[0]!;
+  const last = cluster.nodes[2]!;
+  const { nodeId } = last.node;
+  await cluster.stop(last);
+  for (const kind of ['drain', 'remove'] as const)
+    await cluster.patiently(() => node.engine.catalog.propose({ kind, nodeId }));
+  await sleep(cluster.clock, RESTART_MS_MAX / 2);
+  expect(node.record!.model!.guards).toEqual([]);
+  await sleep(cluster.clock, RESTART_MS_MAX / 2);
+  await cluster.until(() => node.record!.model!.guards.length > 0, 'the guard is recorded');
+  expect(await restart(1, PLAIN)).toContain('--accept-change wallet');
 });
 
 it('drops a guard with one --accept-change, and records it again only after all nodes have run without it', async () => {

@@ -154,7 +154,11 @@ function withModel(record: ClusterRecord, nodeId: string, declared: ModelDeclara
   const before = record.model ?? NO_MODEL;
   const refused = refusalOf(before, declared);
   if (refused !== undefined) return refused;
-  const model = withAgreedGuards(withDeclaration(before, nodeId, declared), record.members);
+  const model = withAgreedGuards(
+    withDeclaration(before, nodeId, declared),
+    record.members,
+    before.members.length,
+  );
   return isSameModel(before, model) ? record : { ...record, index, model };
 }
 

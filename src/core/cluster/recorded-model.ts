@@ -40,7 +40,7 @@ export const RECORDED_MODEL = z.object({
   dropped: names,
   /** The oldest first. */
   definitions: z.array(RECORDED_DEFINITION).readonly(),
-  /** A member without guards or folds of an author is not listed. */
+  /** Members without guards or folds of an author, and members that have left, are listed only during a rollout. */
   members: z.array(z.object({ nodeId: z.string(), ...RUNNING })).readonly(),
 });
 
@@ -64,10 +64,14 @@ export const MODEL_DECLARATION = z.object({
   isServing: z.boolean().optional(),
   /** The ids of definitions whose stored results the node has deleted. */
   replaced: names.optional(),
+  /** Members that have left too long ago to be restarting. */
+  forgotten: names.optional(),
 });
 
 export type RecordedModel = z.infer<typeof RECORDED_MODEL>;
 export type RecordedDefinition = z.infer<typeof RECORDED_DEFINITION>;
+type RecordedMember = RecordedModel['members'][number];
+type MemberStatus = { readonly nodeId: string; readonly status: string };
 export type ModelDeclaration = z.infer<typeof MODEL_DECLARATION>;
 export type DeclaredDefinition = z.infer<typeof DECLARED_DEFINITION>;
 
@@ -114,36 +118,56 @@ export function withDeclaration(
   const earlier = [...known.keys()].filter((id) => !declared.definitions.some((one) => one.id === id));
   if (known.size > recorded.definitions.length)
     for (const id of earlier.slice(0, -EARLIER_DEFINITIONS_MAX)) known.delete(id);
-  const { guards, hasPrevious, codeFingerprint } = declared;
-  const others = recorded.members.filter((member) => member.nodeId !== nodeId);
-  const members =
-    guards.length === 0 && codeFingerprint === 0
-      ? others
-      : [...others, { nodeId, guards, hasPrevious, codeFingerprint }];
+  const { guards, hasPrevious, codeFingerprint, forgotten = [] } = declared;
+  const own = { nodeId, guards, hasPrevious, codeFingerprint };
+  const members = recorded.members.filter((one) => one.nodeId !== nodeId && !forgotten.includes(one.nodeId));
+  if (hasAuthorModel(own) || recorded.members.some((one) => one.nodeId === nodeId))
+    members.push(hasAuthorModel(own) ? own : builtInMember(nodeId));
   return {
     guards: recorded.guards.filter((id) => guards.includes(id)),
     dropped: [...recorded.dropped, ...recorded.guards.filter((id) => !guards.includes(id))],
     definitions: [...known.values()],
-    members: members.sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1)),
+    members: members.sort(byNodeId),
   };
 }
 
-/** Records the guards that all living members run in the last step of their rollout, and forgets removed members. */
+/**
+ * Records the guards that all living members run in the last step of their rollout.
+ *
+ * On PostgreSQL a node leaves when it stops, and returns as a new member. So during a rollout, a member that has left
+ * still counts until another has taken its place. Otherwise the last node of the old model could not restart.
+ * @param memberCount how many members the record listed before this change
+ */
 export function withAgreedGuards(
   recorded: RecordedModel,
-  all: readonly { readonly nodeId: string; readonly status: string }[],
+  all: readonly MemberStatus[],
+  memberCount = recorded.members.length,
 ): RecordedModel {
-  const statusOf = new Map(all.map(({ nodeId, status }) => [nodeId, status]));
-  const members = recorded.members.filter(({ nodeId }) => (statusOf.get(nodeId) ?? 'removed') !== 'removed');
-  const living = all
-    .filter(({ status }) => status === 'active' || status === 'draining')
-    .map(({ nodeId }) => members.find((member) => member.nodeId === nodeId));
-  const dropped = recorded.dropped.filter((id) => living.some((member) => member?.guards.includes(id)));
+  const modelOf = ({ nodeId }: MemberStatus) =>
+    recorded.members.find((one) => one.nodeId === nodeId) ?? builtInMember(nodeId);
+  const present = all.filter(({ status }) => status !== 'removed').map(modelOf);
+  const awaited = leftMembers(recorded, all)
+    .sort((one, other) => one.guards.length - other.guards.length || +other.hasPrevious - +one.hasPrevious)
+    .slice(0, Math.max(0, memberCount - present.length));
+  const living = all.filter(({ status }) => status === 'active' || status === 'draining').map(modelOf);
+  living.push(...awaited);
+  const dropped = recorded.dropped.filter((id) => living.some(({ guards }) => guards.includes(id)));
   const agreed = (living[0]?.guards ?? []).filter(
     (id) =>
-      !dropped.includes(id) && living.every((member) => member?.guards.includes(id) && !member.hasPrevious),
+      !dropped.includes(id) && living.every(({ guards, hasPrevious }) => guards.includes(id) && !hasPrevious),
   );
-  return { ...recorded, guards: [...new Set([...recorded.guards, ...agreed])].sort(), dropped, members };
+  const guards = [...new Set([...recorded.guards, ...agreed])].sort();
+  const listed = [...present, ...awaited];
+  const isRollingOut = listed.some((one) => one.guards.some((id) => !guards.includes(id)));
+  const members = isRollingOut ? listed : present.filter(hasAuthorModel);
+  return { ...recorded, guards, dropped, members: members.sort(byNodeId) };
+}
+
+/** The listed members that have left the cluster. */
+export function leftMembers({ members }: RecordedModel, all: readonly MemberStatus[]): RecordedMember[] {
+  return members.filter(
+    (one) => !all.some(({ nodeId, status }) => nodeId === one.nodeId && status !== 'removed'),
+  );
 }
 
 /** Adds the definitions whose results a restore has brought. */
@@ -164,6 +188,18 @@ export function otherCodeIn({ members }: RecordedModel, ownFingerprint: number):
 
 export function isSameModel(one: RecordedModel, other: RecordedModel): boolean {
   return JSON.stringify(one) === JSON.stringify(other);
+}
+
+function builtInMember(nodeId: string): RecordedMember {
+  return { nodeId, guards: [], hasPrevious: false, codeFingerprint: 0 };
+}
+
+function hasAuthorModel({ guards, codeFingerprint }: RecordedMember): boolean {
+  return guards.length > 0 || codeFingerprint !== 0;
+}
+
+function byNodeId(one: RecordedMember, other: RecordedMember): number {
+  return one.nodeId < other.nodeId ? -1 : 1;
 }
 
 function definitionsFor({ definitions }: RecordedModel, { replaced = [] }: ModelDeclaration) {

@@ -4,7 +4,7 @@ import { definedFingerprint } from '../stream/checkpoints.js';
 import type { Aggregate, StateCode } from './aggregate.js';
 import { authorStateVersion, hasAuthorCode, isBuiltInViewVersion, isExtension } from './built-in-versions.js';
 import { fingerprintOf } from './fingerprint.js';
-import { functionShape, mayReadState } from './function-shape.js';
+import { functionShape, mayRead } from './function-shape.js';
 import { isPlainObject } from './json.js';
 import type { Model } from './model.js';
 import { viewsOf } from './rollout.js';
@@ -63,7 +63,7 @@ function definitionsOf(model: Model): DeclaredDefinition[] {
     const ownFolds = folds.get(aggregateType)!;
     const inherited = readsFolds(view, code, aggregate)
       ? { ...ownFolds, stateVersion: String(authorStateVersion(aggregate)) }
-      : upcastersIn(ownFolds, view.eventTypes);
+      : upcastersIn(mayReadOfEvent(code, 'data') ? ownFolds : {}, view.eventTypes);
     const parts = { ...fingerprintsOf({ 'its definition': code }), ...inherited };
     const id = `${kind}/${name}/${version}`;
     return { id, aggregateType, needsAllEvents: needsAllEvents(view), parts, text: definedFingerprint(view) };
@@ -79,7 +79,11 @@ function readsFolds(view: View, code: Readonly<Record<string, unknown>>, aggrega
     if (!Object.keys(Object(aggregate.code.initial)).some((field) => words.has(field))) return false;
   }
   if (view.kind === 'index' && view.keysOfEvent === undefined) return true;
-  return Object.entries(EVENT_POSITIONS).some(([name, at]) => code[name] && mayReadState(code[name], at));
+  return mayReadOfEvent(code, 'state');
+}
+
+function mayReadOfEvent(code: Readonly<Record<string, unknown>>, field: string): boolean {
+  return Object.entries(EVENT_POSITIONS).some(([name, at]) => code[name] && mayRead(code[name], at, field));
 }
 
 function fingerprintsOf(code: StateCode): Record<string, string> {

@@ -15,7 +15,7 @@ const OPTIONS = {
 } as const;
 
 /** The variables through which Babel, esbuild, TypeScript and Vite reach the exports of another module. */
-const MODULE_VARIABLE = /^(?:_\w|import_)|_1$/;
+const MODULE_VARIABLE = /^(?:_(?=\w)|import_|exports$)|_1$/;
 
 /** The local variables in scope, each with its number. The parameters of the outermost function come first. */
 type Locals = ReadonlyMap<string, number>;
@@ -29,14 +29,15 @@ export function functionShape(code: unknown): unknown {
   return shapeOf(method?.type === 'Property' ? method.value : parsed, new Map());
 }
 
-/** Whether a function may read `state` of its parameter at this position, or hands that parameter on. */
-export function mayReadState(code: unknown, position: number): boolean {
+/** Whether a function may read a field of its parameter at this position, or hands that parameter on. */
+export function mayRead(code: unknown, position: number, field: string): boolean {
   const [kind, parameters, body] = functionShape(code) as [string, unknown[], unknown];
   if (kind !== '=>' || JSON.stringify(parameters).includes('"RestElement"')) return true;
   if (JSON.stringify(body).includes('"arguments"]')) return true;
   const parameter = JSON.stringify(parameters[position] ?? []);
-  if (!parameter.startsWith('"#')) return /\[":",(?:"state"|\[)|^\[\["left"/.test(parameter);
-  const otherField = new RegExp(`\\["\\.",${parameter},"(?!state")`, 'g');
+  if (!parameter.startsWith('"#'))
+    return parameter.includes(`[":","${field}"`) || /\[":",\[|^\[\["left"/.test(parameter);
+  const otherField = new RegExp(`\\["\\.",${parameter},"(?!${field}")`, 'g');
   return JSON.stringify(body).replace(otherField, '').includes(parameter);
 }
 
@@ -48,7 +49,8 @@ function parse(source: string): AnyNode | undefined {
   }
 }
 
-function shapeOf(node: AnyNode, locals: Locals): unknown {
+function shapeOf(node: AnyNode, outer: Locals): unknown {
+  const locals = withLocals(outer, blockNames(node));
   const shape = (child: AnyNode) => shapeOf(child, locals);
   switch (node.type) {
     case 'Identifier':
@@ -66,14 +68,16 @@ function shapeOf(node: AnyNode, locals: Locals): unknown {
       const object = shape(node.object);
       if (node.computed || node.property.type !== 'Identifier') break;
       const { name } = node.property;
-      if (typeof object === 'string' && MODULE_VARIABLE.test(object)) return name;
+      if (typeof object === 'string' && MODULE_VARIABLE.test(object))
+        return name === 'default' ? `${object.replace(MODULE_VARIABLE, '')}_default` : name;
       return [node.optional ? '?.' : '.', object, name];
     }
     case 'SequenceExpression': {
       // Compilers call an imported function as `(0, module.name)(…)`.
       const [first, callee, more] = node.expressions;
       if (first!.type !== 'Literal' || more !== undefined) break;
-      return callee?.type === 'MemberExpression' && !callee.computed
+      const isNamed = callee?.type === 'MemberExpression' && !callee.computed;
+      return isNamed && Object(callee.property).name !== 'default'
         ? shapeOf(callee.property, new Map())
         : shape(callee!);
     }
@@ -100,10 +104,7 @@ function shapeOf(node: AnyNode, locals: Locals): unknown {
 }
 
 function shapeOfFunction({ id, params, body }: FunctionNode, outer: Locals): unknown {
-  const locals = new Map(outer);
-  let number = Math.max(-1, ...outer.values());
-  const names = new Set([...params.flatMap(boundNames), ...declaredNames(body)]);
-  for (const name of names) locals.set(name, ++number);
+  const locals = withLocals(outer, [...params.flatMap(boundNames), ...varNames(body)]);
   if (id && !locals.has(id.name)) locals.set(id.name, -1);
   const [only, other] = body.type === 'BlockStatement' ? body.body : [];
   const result =
@@ -111,14 +112,34 @@ function shapeOfFunction({ id, params, body }: FunctionNode, outer: Locals): unk
   return ['=>', params.map((one) => shapeOf(one, locals)), shapeOf(result, locals)];
 }
 
-/** The variables that a function's body declares, without those of its inner functions. */
-function declaredNames(node: unknown): string[] {
-  if (Array.isArray(node)) return node.flatMap(declaredNames);
-  if (!isNode(node)) return [];
-  if ('params' in node) return node.type === 'FunctionDeclaration' && node.id ? [node.id.name] : [];
-  const declared =
-    node.type === 'VariableDeclarator' ? node.id : node.type === 'CatchClause' ? node.param : undefined;
-  return [...boundNames(declared), ...Object.values(node).flatMap(declaredNames)];
+function withLocals(outer: Locals, names: readonly string[]): Map<string, number> {
+  const first = Math.max(-1, ...outer.values()) + 1;
+  return new Map([...outer, ...[...new Set(names)].map((name, at) => [name, first + at] as const)]);
+}
+
+/** The variables that a function's body declares with `var`, without those of its inner functions. */
+function varNames(node: unknown): string[] {
+  if (Array.isArray(node)) return node.flatMap(varNames);
+  if (!isNode(node) || 'params' in node) return [];
+  return node.type === 'VariableDeclaration' && node.kind === 'var'
+    ? node.declarations.flatMap(({ id }) => boundNames(id))
+    : Object.values(node).flatMap(varNames);
+}
+
+/** The variables whose scope is this block, loop, `switch` or `catch`. */
+function blockNames(node: AnyNode): string[] {
+  if (node.type === 'CatchClause') return boundNames(node.param);
+  const children =
+    node.type === 'SwitchStatement'
+      ? node.cases.flatMap(({ consequent }) => consequent)
+      : Object.values(node).flat();
+  return children.filter(isNode).flatMap((child) => {
+    if (child.type === 'FunctionDeclaration') return boundNames(child.id);
+    const isLexical = child.type === 'VariableDeclaration' && child.kind !== 'var';
+    return isLexical && node.type !== 'SwitchCase'
+      ? child.declarations.flatMap(({ id }) => boundNames(id))
+      : [];
+  });
 }
 
 function boundNames(pattern: Pattern | null | undefined): string[] {

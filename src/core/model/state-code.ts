@@ -7,11 +7,11 @@ import { xxHash32 } from '../hash.js';
 import type { StateCode } from './aggregate.js';
 import type { CheckedDefinition } from './check-definition.js';
 import type { CheckedExtension } from './check-extension.js';
+import { authorSource } from './fingerprint.js';
 import { type KnownEvent, UNLISTED } from './known-events.js';
-import { sourceTokens } from './source-tokens.js';
 
 const FOLD = 'the fold of ';
-const UPCASTER = 'the upcaster of ';
+const UPCASTERS = 'the upcasters of ';
 
 export function codeOfDefinition({ initial, events, upgradeState }: CheckedDefinition): StateCode {
   const unlisted = events.unlisted ? [{ ...events.unlisted, type: UNLISTED }] : [];
@@ -32,13 +32,14 @@ function partsOf(event: Pick<KnownEvent, 'type' | 'upcasters'> & { fold: unknown
   const { type, fold, upcasters } = event;
   return [
     [`${FOLD}'${type}'`, fold ?? null],
-    ...upcasters.map((one, at): [string, unknown] => [`${UPCASTER}'${type}' version ${at + 1}`, one]),
+    // An empty list is a part too, because the first upcaster changes the events that are stored already.
+    [`${UPCASTERS}'${type}'`, upcasters],
   ];
 }
 
-/** Returns the part that does the work of the named one. An event without a fold of its own has that of `*`. */
+/** Returns the part that does the work of the named one. An event that is not listed has the parts of `*`. */
 export function partOf<Part>(parts: Readonly<Record<string, Part>>, name: string): Part | undefined {
-  return parts[name] ?? (name.startsWith(FOLD) ? parts[`${FOLD}'${UNLISTED}'`] : undefined);
+  return parts[name] ?? parts[name.replace(/'.*'$/s, `'${UNLISTED}'`)];
 }
 
 /** @param eventTypes empty for all */
@@ -46,17 +47,19 @@ export function upcastersIn<Part>(
   code: Readonly<Record<string, Part>>,
   eventTypes: ReadonlySet<string>,
 ): Record<string, Part> {
-  const prefixes =
-    eventTypes.size === 0 ? [UPCASTER] : [...eventTypes].map((type) => `${UPCASTER}'${type}' `);
+  const names =
+    eventTypes.size === 0
+      ? Object.keys(code).filter((name) => name.startsWith(UPCASTERS))
+      : [...eventTypes].map((type) => `${UPCASTERS}'${type}'`);
   return Object.fromEntries(
-    Object.entries(code).filter(([name]) => prefixes.some((one) => name.startsWith(one))),
+    names.flatMap((name) => (partOf(code, name) === undefined ? [] : [[name, partOf(code, name)!]])),
   );
 }
 
-/** Hashes values and the tokens of functions. It is never 0, which stands for no code of an author. */
+/** Hashes values and the exact text of functions. It is never 0, which stands for no code of an author. */
 export function codeFingerprintOf(...parts: readonly unknown[]): number {
   const text = JSON.stringify(parts, (_, part) =>
-    typeof part === 'function' ? sourceTokens(String(part)) : part,
+    typeof part === 'function' ? authorSource(part).replaceAll('\r\n', '\n') : part,
   );
   return xxHash32(new TextEncoder().encode(text)) || 1;
 }

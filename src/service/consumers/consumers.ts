@@ -32,6 +32,8 @@ export interface ConsumersOptions extends ConsumerGroupOptions {
   engine: Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
   partitions: Pick<LocalPartitions, 'owned'>;
   model: Model;
+  /** Its check throws until the cluster has admitted the model. */
+  admission: { check(): void };
 }
 
 const { takeEvents, finishEvents, listConsumers, changeConsumer } = CUSTOMER_STORE_SERVICE;
@@ -153,6 +155,7 @@ export class Consumers implements EventConsumers {
   /** Runs a call that another node has forwarded. */
   async serve(name: string, bytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
     const method = METHODS[name as MethodName];
+    this.options.admission.check();
     const request = method.requestDeserialize(bytes);
     if (request instanceof RingfoldError) throw request;
     const answer = await (this[name as MethodName] as (request: unknown, context: CallContext) => unknown)(

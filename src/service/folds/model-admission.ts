@@ -9,6 +9,7 @@ import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import { refusalOf } from '../../core/cluster/model-refusal.js';
 import {
   isSameModel,
+  leftMembers,
   type ModelDeclaration,
   NO_MODEL,
   withAgreedGuards,
@@ -34,6 +35,8 @@ export interface ModelAdmissionOptions {
 /** Calls wait this long for the verdict. Then they fail, and the node hands its partitions to others. */
 const PATIENCE_MS = 3000;
 const RETRY_MS = 100;
+/** A member that has left during a rollout holds the new guards back for this long, because it may be restarting. */
+export const RESTART_MS_MAX = 5 * 60_000;
 const UNCONFIRMED =
   'the cluster has not confirmed its model yet. That needs a majority of the nodes, so start them';
 
@@ -46,6 +49,8 @@ export class ModelAdmission implements CallGate {
   #hasBegun = false;
   #isDeclaring = false;
   #refusal: RingfoldError | undefined;
+  /** The listed members that have left, and whether that is too long ago. */
+  #left = new Map<string, boolean>();
   /** Resolves when the gate opens, or waiting for that is no use. */
   #waiting = Promise.withResolvers<void>();
 
@@ -98,7 +103,9 @@ export class ModelAdmission implements CallGate {
 
   get #declaration(): ModelDeclaration {
     const { declaration } = this.#options;
-    return this.#isServing ? { ...declaration, accepted: [], isServing: true } : declaration;
+    if (!this.#isServing) return declaration;
+    const forgotten = [...this.#left.keys()].filter((nodeId) => this.#left.get(nodeId));
+    return { ...declaration, accepted: [], isServing: true, forgotten };
   }
 
   /** Whether the record has this node's model, and whether a declaration would change anything else. */
@@ -114,6 +121,7 @@ export class ModelAdmission implements CallGate {
 
   #review(record: ClusterRecord): void {
     if (this.#refusal !== undefined) return;
+    this.#timeLeftMembers(record);
     const { mayServe, isRecorded } = this.#judge(record);
     if (this.isOpen && !mayServe) this.#waiting = Promise.withResolvers();
     this.isOpen = mayServe;
@@ -124,6 +132,20 @@ export class ModelAdmission implements CallGate {
       for (const run of this.#onAdmitted.splice(0)) run();
     }
     if (!isRecorded && this.#hasBegun && !this.#isDeclaring) void this.#declare();
+  }
+
+  #timeLeftMembers({ model = NO_MODEL, members }: ClusterRecord): void {
+    const { engine, stopping } = this.#options;
+    const known = this.#left;
+    this.#left = new Map(
+      leftMembers(model, members).map(({ nodeId }) => [nodeId, known.get(nodeId) ?? false]),
+    );
+    for (const nodeId of this.#left.keys().filter((one) => !known.has(one)))
+      void sleep(engine.clock, RESTART_MS_MAX, stopping).then(() => {
+        if (stopping.aborted || !this.#left.has(nodeId)) return;
+        this.#left.set(nodeId, true);
+        this.#review(engine.catalog.record!);
+      });
   }
 
   async #declare(): Promise<void> {

@@ -19,7 +19,7 @@ import { andThen, areReady } from '../../lib/async/reply.js';
 import { startEach } from '../../lib/async/start-each.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
-import { type Derived, idOf } from '../../partition/views/derive-step.js';
+import { type Derived, idOf, type ViewEnvironment } from '../../partition/views/derive-step.js';
 import { FORMER_VERSIONS, replaced } from '../../partition/views/view-versions.js';
 import type { KeySearch, RunKey, ViewQuery, ViewsJob } from '../../partition/views/views-job.js';
 import type { Clock } from '../../ports/clock.js';
@@ -35,6 +35,7 @@ export interface ViewOwnersOptions {
   engine: Pick<Engine, 'nodeId' | 'ownership' | 'peers' | 'health' | 'callGate'>;
   partitions: Pick<LocalPartitions, 'partition'>;
   ownerWatch: Pick<OwnerWatch, 'answer'>;
+  admission: ViewEnvironment['admission'];
 }
 
 /** The methods of the calls between nodes. */
@@ -62,6 +63,7 @@ export class ViewOwners {
       return andThen(this.#findHere(asked, run), encodeRunMatches);
     });
     engine.peers.handle(METHODS.query, async (request, principal, peer) => {
+      options.admission.check();
       const { partitions, rangeEnds, definition: id, ...asked } = decodeKeyQuery(request);
       const query = { definition: id === '' ? undefined : this.#definitionOf(id), ...asked };
       return encodeKeyPage(

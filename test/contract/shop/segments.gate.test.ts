@@ -181,9 +181,10 @@ describe('entering and leaving', () => {
       problem: expect.stringContaining("no aggregate 'cart'"),
     });
     await append('ana', anOrder('1'));
-    expect(await of('ana')).toEqual(['full']);
+    const segments = () => node.store.getPersonSegments({ customerId: 'ana' }, anyCall);
+    expect(await segments()).toMatchObject({ names: [], staleSegments: ['full'] });
     await node.store.deleteSegment({ name: 'full' }, anyCall);
-    expect(await of('ana')).toEqual([]);
+    expect(await segments()).toMatchObject({ names: [], staleSegments: [] });
   });
 });
 

@@ -24,6 +24,12 @@ describe('the fingerprint that the cluster records of a function', () => {
     ],
     ['s => (0, _helpers.tax)(s, _rates.VAT)', 's => tax(s, VAT)'],
     ['s => (0, import_model.isOutdated)(s)', 's => (0, model_1.isOutdated)(s)'],
+    ['s => (0, _fee.default)(s, _rates.default.vat)', 's => fee_default(s, rates_default.vat)'],
+    ['s => exports.VAT * s', 's => VAT * s'],
+    [
+      's => { const a = 1; for (const a of s) { s += a } return s + a }',
+      's => { const a = 1; for (const a2 of s) { s += a2 } return s + a }',
+    ],
     ['function plus(s) { return s + 1 }', '({ fold(s) { return s + 1 } }).fold'],
   ])('takes %s for %s', ([before, after]) => {
     expect(partsOf(after)).toEqual(partsOf(before));
@@ -38,6 +44,8 @@ describe('the fingerprint that the cluster records of a function', () => {
     ['({ line1 }) => line1', '({ line2 }) => line2'],
     ['s => taxV1(s)', 's => taxV2(s)'],
     ['s => s.a', 's => s[a]'],
+    ['s => (0, _fee.default)(s)', 's => (0, _tax.default)(s)'],
+    ['s => { { const a = 1; s += a } return a }', 's => { { const b = 1; s += b } return b }'],
     ['s => ({ a: 1 })', 's => ({ [a]: 1 })'],
     ['s => 0', 's => "0"'],
     ['s => s++', 's => ++s'],
@@ -55,7 +63,11 @@ describe('the fingerprint that the cluster records of a function', () => {
       while (!/^a+$/u.test(total)) if (total > 1) continue; else return null;
       return { ...state, total, [rest.key]: () => true };
     }`;
-    expect(partsOf(source)).toEqual({ initial: '08d375d7', "the fold of 'paid'": '3a860825' });
+    expect(partsOf(source)).toEqual({
+      initial: '08d375d7',
+      "the fold of 'paid'": '1ff14c30',
+      "the upcasters of 'paid'": 'addd1c93',
+    });
   });
 });
 

@@ -26,6 +26,7 @@ function find(options: { partitions: number; others: boolean; ask: Ask }) {
   };
   const peers: Partial<Peers> = { call: options.ask, handle: () => undefined };
   const queries = new KeyQueries({
+    admission: { check: () => undefined },
     model: builtInModel,
     clock: systemClock,
     builds: { refusal: async (view) => beingBuilt(view) },

@@ -7,7 +7,7 @@ import { Consumers, type ConsumersOptions } from '../../../src/service/consumers
 test("a consumer's forwarded call learns that its caller is gone", async () => {
   const handlers = new Map<string, PeerHandler<unknown>>();
   const engine = { nodeId: 'b', peers: { handle: handlers.set.bind(handlers) }, ownership: { follow() {} } };
-  const consumers = new Consumers({ engine } as unknown as ConsumersOptions);
+  const consumers = new Consumers({ engine, admission: { check() {} } } as unknown as ConsumersOptions);
   const list = vi.spyOn(consumers, 'listConsumers');
   const peer = Object.assign(new Cancellation(), { fromNodeId: 'a', deadlineMs: 1000 });
   const request = CALLS.listConsumers.requestSerialize({ nodeId: 'b', consumer: undefined, limit: 1 });

@@ -36,6 +36,8 @@ export function checkViewFailure(facts: Facts, view: View, error: RingfoldError,
       if (oracles.some((oracle) => oracle.mayHaveThrown(read))) return 'a function that throws';
     } else if (customerId !== undefined) {
       if (oracles.some((oracle) => oracle.mayHaveMetTruncation(read))) return 'a truncated stream';
+    } else if (error.message.includes('lacks truncated events')) {
+      if (oracles.some((oracle) => oracle.mayLackRestoredEvents(read))) return 'a truncated stream';
     } else if (oracles.some((oracle) => oracle.mayBeReplaced(read))) return 'replaced totals';
   }
   const isUnknown = error.code === 'MODEL_OUTDATED' || error.code === 'INVALID_ARGUMENT';

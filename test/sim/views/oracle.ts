@@ -93,6 +93,13 @@ export class Oracle {
     );
   }
 
+  /** Whether the view needs all events, and a restore may have brought a stream without its first ones. */
+  mayLackRestoredEvents(read: Span): boolean {
+    const isTruncated = ({ events, beganAtMs }: Change) =>
+      beganAtMs <= read.endedAtMs && events.some(({ isOnlyInState }) => isOnlyInState);
+    return !this.#view.retainedOnly && this.#customers.some(({ changes }) => changes.some(isTruncated));
+  }
+
   /** Whether a later version may have replaced shared totals. After a split, they are not built again. */
   mayBeReplaced(read: Span): boolean {
     const isLater = (versions: Versions) => versions.some((one) => one > this.#version);
