@@ -99,6 +99,7 @@ describe('ringfold status', () => {
   it('says when an upgrade waits, and not while a node runs older software', async () => {
     const [waiting] = await told(upgradable());
     expect(waiting).toMatchObject({ kind: 'upgrade_waits', severity: 'warning' });
+    expect(waiting!.message).toContain('Until you upgrade, a changed or forgotten model is not refused');
     expect(await told(halfWay())).toEqual([]);
     expect(await told(new FakeMembers())).toEqual([]);
   });

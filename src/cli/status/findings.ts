@@ -1,4 +1,5 @@
 import { successionAdvice } from '../../core/backup-admin.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { PORT_PROTECTIONS, unprotectedText } from '../../core/port-protection.js';
 import { shortId } from '../../core/short-id.js';
@@ -270,8 +271,12 @@ function upgrades({ featureLevel, members }: ClusterStatus): Finding[] {
   const present = members.filter(({ member }) => member.status === 'active' || member.status === 'draining');
   const known = Math.min(...present.map(({ member }) => member.featureLevelMax));
   if (present.length === 0 || known <= featureLevel) return [];
+  const risk =
+    featureLevel < FEATURE_LEVELS.recordedModel
+      ? 'Until you upgrade, a changed or forgotten model is not refused. '
+      : '';
   const message =
-    `all nodes are ready for feature level ${known}, and the cluster uses ${featureLevel}. ` +
+    `all nodes are ready for feature level ${known}, and the cluster uses ${featureLevel}. ${risk}` +
     'See `ringfold upgrade --check`';
   return [{ severity: 'warning', kind: 'upgrade_waits', message }];
 }
