@@ -155,7 +155,10 @@ function refusedText({ aggregate, event, cause, count, latest }: RefusedAppends)
   );
 }
 
-function deploymentText({ deployment, changes }: Consequences): string {
+function deploymentText({ deployment, changes, refusal }: Consequences): string {
+  // The correction may be a new version, which changes the number of steps.
+  if (refusal !== undefined && deployment !== 'incompatible')
+    return 'A node would not start with this model. Correct it, and rehearse again.';
   const firstOf = (applies: (change: ModelChange) => boolean) =>
     printable(changeText(changes.find(applies)!));
   switch (deployment) {

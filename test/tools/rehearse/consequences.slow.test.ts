@@ -47,7 +47,12 @@ async function gameNode(model: string, previousModel: string[] = []): Promise<Ru
   });
   await client.append('ada', { type: 'tagged', data: { tag: 'vip' } });
   await client.segments.define('losers', { not: { state: 'score', aggregate: 'game', gte: 1 } });
-  await client.segments.define('stars', { did: 'won', aggregate: 'game', where: { by: { gte: 9 } } });
+  await client.segments.define('stars', {
+    did: 'won',
+    aggregate: 'game',
+    where: { by: { gte: 9 } },
+    within: '1h',
+  });
   await client.close();
   return node;
 }
@@ -161,6 +166,15 @@ describe('what `rehearse` names beside the states', () => {
     });
     const renamed = await rehearse(RUNNING.replace('({ nick }) => [nick]', '({ nick: name }) => [name]'));
     expect([renamed.refusal, renamed.changes, renamed.exitCode]).toEqual([undefined, [], 0]);
+  });
+
+  it('is no number of steps while a node would not start', async () => {
+    const textOf = async (model: string) =>
+      (await runAt(await sharedNode(), ['rehearse', await fileOf(model)])).stdout;
+    expect(await textOf(RUNNING)).toContain('One step is enough');
+    const refused = await textOf(RUNNING.replace('+ data.by', '- data.by'));
+    expect(refused).toMatch(/Correct it, and rehearse again\.\n$/);
+    expect(refused).not.toContain('One step');
   });
 
   it("is a view and a stateVersion that a fold's changed helper outdates", async () => {
