@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { getRingfoldEventStore } from '../../clients/emmett/src/index.js';
@@ -76,11 +76,23 @@ describe('a checkpoint behind a truncation', () => {
     const messages = await collect(messagesIn(await feedFrom(problem.details.checkpoint)));
     expect(messages.flatMap((message) => message.json.revision ?? [])).toEqual(RETAINED);
 
-    const saved = await readFile(file, 'utf8');
     const { exitCode, stderr } = await command('tail', '--checkpoint-file', file);
-    expect([exitCode, await readFile(file, 'utf8')]).toEqual([2, saved]);
+    // The file may move on in other partitions, but not past the truncation.
+    const repeated = await command(
+      'tail',
+      '--checkpoint-file',
+      file,
+      '--from-beginning',
+      '--until-caught-up',
+    );
+    expect([exitCode, repeated.exitCode]).toEqual([2, 2]);
     const [, offer] = /write this into the checkpoint file: (\S+)/.exec(stderr)!;
     expect((await follow(offer)).revisions).toEqual(RETAINED);
+
+    expect(stderr.replaceAll(/\s+/g, ' ')).toContain('delete this file and use --from-beginning');
+    await rm(file);
+    const again = await command('tail', '--checkpoint-file', file, '--from-beginning', '--until-caught-up');
+    expect([again.exitCode, again.stdout.match(/\bada\b/g)?.length]).toEqual([0, RETAINED.length]);
   });
 
   it.each(['before', 'after'])(

@@ -240,6 +240,10 @@ function checkCombination(options: TailCommandOptions): void {
 function namingFile(thrown: unknown, file: CheckpointFile | undefined): unknown {
   if (file === undefined || !(thrown instanceof RingfoldError) || thrown.code !== 'INVALID_CHECKPOINT')
     return thrown;
-  const message = `${file.path}: ${thrown.message}`;
+  // The file takes precedence over --from-beginning.
+  const advice = thrown.message.includes('from the beginning')
+    ? '. To start from the beginning, delete this file and use --from-beginning'
+    : '';
+  const message = `${file.path}: ${thrown.message}${advice}`;
   return new RingfoldError(thrown.code, message, { details: thrown.details, cause: thrown });
 }
