@@ -187,7 +187,7 @@ export const OPTIONS = {
   ),
   acceptChange: list(
     'name',
-    'Start although the model has changed or lost this aggregate, stage, index or projection. Stored results stay as they are. It is needed once, on one node.',
+    'Start although the model has changed or lost this aggregate, stage, index or projection. Stored results stay as they are. It is needed once, on one node. If all nodes restart together, give it to each.',
   ),
   partitions: integer(
     1,

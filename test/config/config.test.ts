@@ -219,6 +219,12 @@ describe('a value', () => {
 });
 
 describe('what is wrong', () => {
+  it('comes with the advice to repeat a flag whose value has commas', () => {
+    const messageOf = (...join: string[]) => thrownBy(() => parseConfig({ flags: { join } })).message;
+    expect(messageOf('a:7403,b:7403')).toMatch(/\. Repeat --join for each value, without commas$/);
+    expect(messageOf('a:7403', 'b')).not.toContain('Repeat');
+  });
+
   it('is told with its place, its value and what it may be', () => {
     const broken = { partitions: 'many' };
     expect(thrownBy(() => parseConfig({ flags: broken })).message).toBe(
