@@ -24,11 +24,17 @@ const diary = defineAggregate({
   events: { wrote: { schema: z.strictObject({ text: z.string() }), fold: (_, { data }) => data } },
   retain: { maxCount: 100 },
 });
-const byText = defineIndex({ name: 'text', version: 1, of: diary, eventKeys: ({ data }) => [data.text] });
+const byText = defineIndex({
+  name: 'text',
+  version: 1,
+  of: diary,
+  eventKeys: ({ data }) => [data.text],
+  retainedOnly: true,
+});
 const texts = defineProjection({
   name: 'texts',
   version: 1,
-  from: { aggregate: diary },
+  from: { aggregate: diary, retainedOnly: true },
   initial: '',
   add: (total, { data }) => total + data.text,
 });
