@@ -108,13 +108,12 @@ describe('an index', () => {
     node = await openNode({ database, clock, model: createModel([customer], [slow]) });
     await register('bob', 'bob@example.com');
     expect(await find('by-email')).toEqual(['ada', 'bob']);
-    const statusOf = async () => (await ownStatus())[0];
     // It is the machine that is busy.
-    expect(await statusOf()).toMatchObject({ name: 'by-email', failures: 0, slowestMs: 0 });
+    expect(await ownStatus()).toEqual([]);
     clock.cpuMs = () => nowMs;
     await register('eve', 'eve@example.com');
     expect(await find('by-email')).toHaveLength(3);
-    expect(await statusOf()).toMatchObject({ slowestMs: 70 });
+    expect(await ownStatus()).toMatchObject([{ name: 'by-email', failures: 0, slowestMs: 70 }]);
   });
 
   it('is named in the status with the keys that several customers have, if it is unique', async () => {

@@ -112,8 +112,9 @@ export async function openPostgresNodeWith<Features extends NodeFeatures>(
     jobObserver: options.jobObserver,
   };
   const node = await RingfoldNode.open(engine, featureSet, parts, settings);
+  const declaration = declarationOf(parts.model, settings.acceptChange);
   await engine
-    .start(NO_SERVERS, declarationOf(parts.model, options.settings?.acceptChange))
+    .start(NO_SERVERS, settings.rebuildsViews ? { ...declaration, definitions: [] } : declaration)
     .catch(async (error: unknown) => {
       await node.close();
       throw error;
