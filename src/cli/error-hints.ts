@@ -71,7 +71,7 @@ export function hintOf(
   if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
   if (code === 'REVISION_CONFLICT' && (command === 'values' || /`ringfold person`|--alone/.test(message)))
     return '';
-  if (details.hasStopped !== undefined || (code === 'FOLD_FAILED' && details.index !== undefined))
+  if (details.hasStopped !== undefined || (code === 'FOLD_FAILED' && (details.index ?? details.projection)))
     return 'see docs/reference/models.md#when-a-view-fails';
   // The usual hints ask for another --model, which would not help here.
   if (code === 'MODEL_OUTDATED' && details.segment !== undefined) return '';

@@ -313,6 +313,12 @@ describe('an index that throws', () => {
 
 describe('a build over a truncated stream', () => {
   const refused = { code: 'FOLD_FAILED', message: expect.stringMatching(/customer 'ada'.*retainedOnly/) };
+  const partial = {
+    code: 'FOLD_FAILED',
+    message: expect.stringMatching(
+      /^projection .* lacks truncated events.*`retainedOnly: true` in its `from`/,
+    ),
+  };
 
   beforeEach(async () => {
     await start([net]);
@@ -353,7 +359,7 @@ describe('a build over a truncated stream', () => {
     expect(await found('plan')).toEqual(['ada pro']);
   });
 
-  it('goes on for an import, and the status says that the view is partial', async () => {
+  it('leaves a projection partial after an import, whose reads fail until its definition accepts that', async () => {
     const histories = await exported();
     for (const history of histories) await node.store.restore(history, anyCall);
     expect(await statusOf('net')).toBeUndefined();
@@ -361,9 +367,27 @@ describe('a build over a truncated stream', () => {
     await start([net]);
     await total('net');
     for (const history of histories) await node.store.restore(history, anyCall);
+    await expect(total('net')).rejects.toMatchObject(partial);
     await start([net]);
-    expect(await total('net')).toBe(10 * (await eventsOf(node.store, 'ada', USAGE)).length + 5);
+    await expect(total('net')).rejects.toMatchObject(partial);
     expect(await statusOf('net')).toMatchObject({ isPartial: true, isChanged: false, stoppedBy: '' });
+    await start([sum('net', { retainedOnly: true })]);
+    expect(await total('net')).toBe(10 * (await eventsOf(node.store, 'ada', USAGE)).length + 5);
+    expect(await statusOf('net')).toBeUndefined();
+  });
+
+  it('fails the reads of a partial view that none of the imported events concerns', async () => {
+    const histories = await exported();
+    const from = { aggregate: usage, events: ['chosen' as const] };
+    database = newDatabase();
+    await start([
+      defineProjection({ name: 'choices', version: 1, from, initial: 0, add: (count) => count + 1 }),
+      defineIndex({ name: 'chosen', version: 1, of: usage, events: ['chosen'], eventKeys: () => ['any'] }),
+    ]);
+    expect([await total('choices'), await found('chosen')]).toEqual([undefined, []]);
+    for (const history of histories) await node.store.restore(history, anyCall);
+    await expect(total('choices')).rejects.toMatchObject(partial);
+    await expect(found('chosen')).rejects.toThrow('lacks truncated events');
   });
 
   it('gives no counts and no customers of a partial index, until its definition accepts that', async () => {
@@ -402,8 +426,9 @@ describe('a build over a truncated stream', () => {
       return 1;
     };
     await start([sum('net', { amountOf })]);
-    await total('net');
+    await waitUntil(() => imported !== undefined);
     await imported;
+    await expect(total('net')).rejects.toMatchObject(partial);
     expect(await statusOf('net')).toMatchObject({ isPartial: true });
   });
 

@@ -220,8 +220,8 @@ function derived({ members }: ClusterStatus): Finding[] {
     if (parts.some((part) => part.isPartial))
       add(
         'derived_partial',
-        'is partial: a restore, an import or a recovery has brought truncated streams, and it has only their ' +
-          'remaining events. If that will do, set `retainedOnly: true` in its definition',
+        'is partial, so its reads fail: a restore, an import or a recovery has brought truncated streams, and it ' +
+          'has only their remaining events. If that will do, set `retainedOnly: true` in its definition',
       );
     const failures = parts.reduce((sum, part) => sum + part.failures, 0);
     const { lastFailure = '' } = parts.find((part) => part.lastFailure !== '') ?? {};

@@ -1,16 +1,15 @@
 /**
- * An answer that lacks a customer looks like any other answer. So totals fail while an index has left a customer out
- * or lacks truncated events, and so do the searches of an author's index.
- * Searches of a built-in index go on, because orders and removals need them.
+ * An answer that lacks a customer looks like any other answer. So totals fail while an index has left a customer out,
+ * and so do the searches of an author's index. Searches of a built-in index go on, because orders and removals need them.
  */
 import { RingfoldError } from '../../core/errors.js';
 import { isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
-import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { Index } from '../../core/model/view-types.js';
-import { type CheckpointRecord, isPartial } from '../../core/stream/checkpoints.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { PartitionScope } from '../partition-scope.js';
 import { findOne, readLeftOut } from './read-keys.js';
+import { lacksEvents } from './truncated-builds.js';
 import type { ViewProblems } from './view-problems.js';
 
 interface CheckedIndex {
@@ -19,7 +18,7 @@ interface CheckedIndex {
   readonly problems: ViewProblems;
 }
 
-/** Whether a search can answer at this moment without `checkWhole`. It reads no row once the index has a filter. */
+/** Whether a search can answer at this moment without further checks. It reads no row once the index has a filter. */
 export function isSearchable(scope: PartitionScope, index: Index, record: CheckpointRecord): boolean {
   if (isBuiltInViewVersion(index.version)) return true;
   if (lacksEvents(index, record)) return false;
@@ -43,21 +42,14 @@ export function findIfWhole(
   return found.then((page) => (isSearchable(scope, index, record) ? page : undefined));
 }
 
-/** @throws FOLD_FAILED if the index has left out a customer of this partition, or lacks truncated events */
+/** @throws FOLD_FAILED if the index has left out a customer of this partition */
 export async function checkWhole(
   scope: PartitionScope,
   { index, record, problems }: CheckedIndex,
 ): Promise<void> {
-  const { name, version, keysOfEvent } = index;
-  if (lacksEvents(index, record))
-    throw new RingfoldError(
-      'FOLD_FAILED',
-      `index '${name}' version ${version} lacks truncated events, so its answer would be incomplete. ` +
-        'To use the keys that it has, set `retainedOnly: true` in its definition, and keep its version',
-      { details: { index: name, version } },
-    );
   const leftOut = await readLeftOut(scope, record);
   if (leftOut === undefined) return;
+  const { name, version, keysOfEvent } = index;
   const { customerId } = leftOut;
   const repair =
     keysOfEvent === undefined ? "Correct the customer's state" : 'Redact the values that are at fault';
@@ -68,8 +60,4 @@ export async function checkWhole(
       `The cause: ${problems.of(index, [leftOut]).lastFailure}`,
     { details: { index: name, version, customerId } },
   );
-}
-
-function lacksEvents(index: Index, record: CheckpointRecord): boolean {
-  return isPartial(record) && needsAllEvents(index);
 }

@@ -1,7 +1,7 @@
 /**
  * A view that is built from events cannot count the truncated ones. It is refused, unless its definition has
  * `retainedOnly`. Only data that must open is counted all the same: that of a restore, an import or a recovery. Its views
- * are marked as partial, for `ringfold status`.
+ * are marked as partial, and answer only with `retainedOnly`.
  *
  * An import marks the views that have checkpoints. So a check counts only if the view's checkpoint came before it.
  */
@@ -25,6 +25,10 @@ import type { ViewSources } from './view-sources.js';
 const PAGE_ROWS = 64;
 /** A mark tries this often, because each step of a view changes its checkpoint too. */
 const MARK_ATTEMPTS_MAX = 100;
+const RETAINED_ONLY = {
+  index: '`retainedOnly: true` in its definition',
+  projection: '`retainedOnly: true` in its `from`',
+};
 
 /** Checks the views of one partition before their builds begin. */
 export class TruncatedBuilds {
@@ -133,15 +137,15 @@ export class TruncatedBuilds {
   }
 }
 
-/** Marks the author's views that `lacksEvents` selects as partial, even if this node's model lacks them. */
+/** Marks the author's views that `isLacking` selects as partial, even if this node's model lacks them. */
 export async function markPartial(
   scope: PartitionScope,
-  lacksEvents: (record: CheckpointRecord) => boolean,
+  isLacking: (record: CheckpointRecord) => boolean,
 ): Promise<void> {
   for (let attempts = 0; attempts < MARK_ATTEMPTS_MAX;) {
     const record = scope
       .checkpoints()
-      .keepers.find((one) => isOwnViewId(one.id) && !isPartial(one) && lacksEvents(one));
+      .keepers.find((one) => isOwnViewId(one.id) && !isPartial(one) && isLacking(one));
     if (record === undefined) return;
     const { id, counter, aggregateType, isByCustomer } = record;
     const fingerprint = partialFingerprint(record);
@@ -154,17 +158,33 @@ export async function markPartial(
   throw keepChanging();
 }
 
+/** Whether the view is partial, and its definition does not accept that. */
+export function lacksEvents(view: Derived, record: CheckpointRecord): boolean {
+  return isPartial(record) && needsAllEvents(view);
+}
+
+/** @throws FOLD_FAILED if the view `lacksEvents` */
+export function checkHasEvents(view: Derived, record: CheckpointRecord): void {
+  if (!lacksEvents(view, record)) return;
+  const { kind, name, version } = view;
+  throw new RingfoldError(
+    'FOLD_FAILED',
+    `${kind} '${name}' version ${version} lacks truncated events, so its answer would be incomplete. ` +
+      `To use it without them, set ${RETAINED_ONLY[kind]}, and keep its version`,
+    { details: { [kind]: name, version } },
+  );
+}
+
 function keepChanging(): RingfoldError {
   return new RingfoldError('UNAVAILABLE', 'the views of the partition keep changing; try again');
 }
 
 function notBuilt({ kind, name, version, aggregateType }: Derived, customerId: string): RingfoldError {
-  const field = kind === 'projection' ? '`retainedOnly: true` in its `from`' : '`retainedOnly: true`';
   const reason = `retention has truncated the '${aggregateType}' stream of customer '${customerId}'`;
   return new RingfoldError(
     'FOLD_FAILED',
     `${kind} '${name}' version ${version} cannot be built: ${reason}, so it would miss events. ` +
-      `Use a version that is already built, or set ${field} to count only the remaining events`,
+      `Use a version that is already built, or set ${RETAINED_ONLY[kind]} to count only the remaining events`,
     { details: { [kind]: name, version, customerId, reason, hasStopped: true } },
   );
 }

@@ -2,7 +2,6 @@ import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { beginsUnasked, isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { viewsOf } from '../../core/model/rollout.js';
-import { needsAllEvents } from '../../core/model/view-retention.js';
 import type { Projection } from '../../core/model/view-types.js';
 import { type CheckpointRecord, hasKeyRows, isPartial } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
@@ -17,7 +16,7 @@ import { ExpiredSweep } from './expired-sweep.js';
 import { type IsConsumed, MovedSweep } from './moved-sweep.js';
 import { compactedTotals, type KeyLifetime } from './stale-rows.js';
 import type { Stop } from './stop.js';
-import { TruncatedBuilds } from './truncated-builds.js';
+import { lacksEvents, TruncatedBuilds } from './truncated-builds.js';
 import { isEarlierVersion } from './view-ids.js';
 import { BuildMeter, beingBuilt, type PartitionBuild } from './view-progress.js';
 import { ViewSources } from './view-sources.js';
@@ -148,7 +147,7 @@ export class Deriver implements EagerViews {
     const record = this.scope.checkpoints().keepers.find(({ id }) => id === idOf(view));
     return {
       stoppedBy: this.#stopOf(view),
-      isPartial: record !== undefined && isPartial(record) && needsAllEvents(view),
+      isPartial: record !== undefined && lacksEvents(view, record),
     };
   }
 
@@ -439,8 +438,10 @@ export class Deriver implements EagerViews {
     return [...storedIds].some((id) => isEarlierVersion(id, view));
   }
 
-  private isStored({ number }: CheckpointRecord): boolean {
-    return this.scope.checkpoints().keepers.some((record) => record.number === number);
+  /** False if the checkpoint was dropped since it was loaded, or an import has marked it as partial. */
+  private isStored(loaded: CheckpointRecord): boolean {
+    const stored = this.scope.checkpoints().keepers.find(({ number }) => number === loaded.number);
+    return stored !== undefined && (stored === loaded || isPartial(stored) === isPartial(loaded));
   }
 
   private trackOf(view: Derived): Track | undefined {

@@ -29,6 +29,7 @@ import type { IsConsumed } from './moved-sweep.js';
 import { readIndexTotals } from './read-index-totals.js';
 import { findOne, type LeftOut, listCustomers, readLeftOut, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
+import { checkHasEvents } from './truncated-builds.js';
 import { Deriver } from './view-deriver.js';
 import { beingBuilt, isBuilt, type PartitionBuild } from './view-progress.js';
 
@@ -247,6 +248,7 @@ export class ViewsJob implements Job {
     // A step of a build may wait long for its turn. Answer in time, or the asking node takes the partition to be down.
     const record = await (wasBuilt ? reached : within(scope.clock, patienceMs, reached));
     if (record === undefined) throw beingBuilt(definition);
+    checkHasEvents(definition, record);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     const stored = { index: definition, record, problems: this.environment.viewProblems };
     const needsCheck = () => query.isTotals || !isSearchable(scope, definition, record);
