@@ -126,6 +126,7 @@ export const FURTHER_GUARDS: Files = {
     'features/segments/rollout',
     'scenarios/readings-through-other-nodes',
     'service/model-admission',
+    'engines/postgres/model-guards',
     'service/model-report',
     'service/model-rollout',
     'service/routing/mixed-models',
