@@ -375,8 +375,7 @@ describe('indexes and projections after a restore', () => {
     expect(notes).toMatch(/another definition of the projection 'by-weight'.*It is rebuilt/);
     expect(notes).not.toMatch(/recent|per-scale/);
     expect(await target.client.for('per-scale').get('dock')).toBe(32);
-    const retained = await collect(target.client.read('dock', ofScale));
-    expect(await target.client.for('by-weight').get(5)).toBe(retained.length);
+    await expect(target.client.for('by-weight').get(5)).rejects.toThrow('lacks truncated events');
   });
 
   it('are kept with a note if their functions differ from those of a backup without a recorded model', async () => {
@@ -474,7 +473,9 @@ describe('indexes and projections after a restore', () => {
 
       const target = await TestCluster.start({ partitions: 2, aggregates });
       await target.restore(second, '--until', until.toISOString());
-      expect((await target.client.for('by-weight').get(5)) !== 33).toBe(isPartial);
+      const total = target.client.for('by-weight').get(5);
+      if (isPartial) await expect(total).rejects.toThrow('lacks truncated events');
+      else expect(await total).toBe(33);
       const { stdout } = await target.run(['status']);
       expect(stdout.includes("'by-weight' version 1 is partial")).toBe(isPartial);
     },
