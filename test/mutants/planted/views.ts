@@ -4,6 +4,38 @@ import { leftOutOfSnapshots, type PlantedBug, shiftCursor } from './planted-bug.
 /** Bugs that make indexes and projections disagree with the events. */
 export const VIEW_BUGS: readonly PlantedBug[] = [
   {
+    name: 'a stored state outlives a change of its fold',
+    patches: [replace('src/codec/rows.ts', 'row.codeFingerprint !== codeFingerprint ||', '')],
+    caughtBy: ['views-right'],
+    world: 'changingViews',
+  },
+  {
+    name: 'a node starts with a view that has changed without a new version',
+    patches: [
+      replace(
+        'src/core/cluster/recorded-model.ts',
+        'const parts = changedParts(known.get(definition.id), definition);',
+        'const parts: string[] = [];',
+      ),
+    ],
+    caughtBy: ['views-right'],
+    world: 'changingViews',
+    firstSeed: 12,
+  },
+  {
+    name: 'a node starts without the recorded guards',
+    patches: [
+      replace(
+        'src/core/cluster/recorded-model.ts',
+        '!declared.guards.includes(id) && !isAccepted(id)',
+        'false',
+      ),
+    ],
+    caughtBy: ['views-right'],
+    world: 'changingViews',
+    firstSeed: 32,
+  },
+  {
     name: 'view changes apply although another leader has moved the checkpoint',
     patches: [
       replace(
