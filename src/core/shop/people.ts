@@ -131,6 +131,8 @@ export interface PersonRequest extends FoldedRequest {
   readonly aggregateType: string;
   /** Also searches for `relatedIds`, which needs all partitions. */
   readonly withRelated?: boolean | undefined;
+  /** Does not find a customer who has only values. It is not sent to other nodes. */
+  readonly needsEvents?: boolean | undefined;
 }
 
 export interface Person {

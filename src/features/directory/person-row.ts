@@ -26,7 +26,10 @@ export async function readRow(
   context: Reading,
 ): Promise<ListedPerson | undefined> {
   try {
-    const person = await calls.getPerson({ who: customerId, aggregateType: 'customer' }, context);
+    const person = await calls.getPerson(
+      { who: customerId, aggregateType: 'customer', needsEvents: true },
+      context,
+    );
     return person.personId === '' ? undefined : rowOf(person);
   } catch (thrown) {
     const { code } = RingfoldError.from(thrown);

@@ -19,6 +19,7 @@ import type {
   ReadRequest,
 } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
+import { FORWARDER_ID_PREFIX } from '../../core/forwarder-state.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
 import type {
@@ -366,7 +367,7 @@ export class NodePeople implements People {
     return { ...person, relatedIds: await relatedCustomers(this.services, customers, context) };
   }
 
-  async #personIn({ who, aggregateType }: PersonRequest, reading: Reading): Promise<Person> {
+  async #personIn({ who, aggregateType, needsEvents }: PersonRequest, reading: Reading): Promise<Person> {
     const aggregate = this.services.model.aggregate(aggregateType);
     reading.want({ aggregateType, withState: true });
     const withStateOf = async (person: LinkedCustomers) =>
@@ -376,7 +377,7 @@ export class NodePeople implements People {
     const name = typeof who === 'string' ? { kind: CUSTOMER_ID, value: who } : normalized(who);
     const personId =
       (await unfinishedRemovalOf(this.services, name, reading)) ??
-      (typeof who === 'string' && (await this.#hasValues(who, reading)) ? who : undefined);
+      (typeof who === 'string' && !needsEvents && (await this.#hasValues(who, reading)) ? who : undefined);
     if (personId === undefined) return NOBODY;
     const rest = await this.find(personId, reading, aggregateType);
     const last = { customerId: personId, kind: 'account', identifiers: [], state: NO_BYTES } as const;
@@ -384,6 +385,7 @@ export class NodePeople implements People {
   }
 
   async #hasValues(customerId: string, context: CallContext): Promise<boolean> {
+    if (customerId.startsWith(FORWARDER_ID_PREFIX)) return false;
     const request = {
       customerId,
       names: [],

@@ -24,7 +24,10 @@ export async function linkAlias(
   const probe = { ...passive, customerId: previousId, identifiers: [], isDryRun: true };
   if ((await people.identify(probe, context)).status === 'suppressed')
     throw new Rejection('link-refused', 'previousId belongs to a person that was removed');
-  const { personId } = await people.person({ who: previousId, aggregateType: CUSTOMER }, context);
+  const { personId } = await people.person(
+    { who: previousId, aggregateType: CUSTOMER, needsEvents: true },
+    context,
+  );
   if (personId === '') {
     const identifiers = [{ kind: ANONYMOUS, value: previousId }];
     await people.identify({ ...passive, customerId: userId, identifiers }, context);

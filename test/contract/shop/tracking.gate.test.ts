@@ -16,7 +16,7 @@ import type { ShopNode } from '../../../src/service/shop/shop.js';
 import { collect } from '../../support/collect.js';
 import { onceBuilt } from '../../support/once-built.js';
 import { anyCall } from '../../support/open-node.js';
-import { anAppend, anEvent } from '../../support/store-requests.js';
+import { anAppend, anEvent, aWrite } from '../../support/store-requests.js';
 import { trackerOn } from '../../support/tracker.js';
 import { waitUntil } from '../../support/wait-until.js';
 import { type Database, newDatabase, openShopNode } from '../engine.js';
@@ -321,6 +321,12 @@ describe('identities', () => {
     const alias = (previousId: string) => ({ type: 'alias', userId: 'ana', previousId });
     expect(await send([alias('old'), alias('device'), alias('ana')])).toEqual({});
     expect((await person('ana', 'activity')).state.types.page.events).toBe(2);
+  });
+
+  it('take the previousId of an alias for a device, if only values have that id', async () => {
+    await node.store.write(aWrite('device', [{ name: 'cart', value: 1 }]), anyCall);
+    expect(await send([{ type: 'alias', userId: 'ana', previousId: 'device' }])).toEqual({});
+    expect((await person({ kind: 'anonymous', value: 'device' })).personId).toBe('ana');
   });
 
   it('are not linked by an alias whose previousId is a placeholder, although a customer has that id', async () => {
