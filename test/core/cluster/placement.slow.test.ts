@@ -46,7 +46,7 @@ function countsOf(ids: readonly string[]): Map<string, number> {
 function votersWithAllBack(record: ClusterRecord): number {
   const back = record.members.filter(({ status }) => status === 'active' || status === 'dead').length;
   const count = Math.min(record.replicationFactor, back);
-  return count % 2 === 1 ? count : Math.max(0, count - 1);
+  return count % 2 === 1 || count === 2 ? count : Math.max(0, count - 1);
 }
 
 const zoneOf = ({ nodeId, zone }: Member) => (zone === '' ? `alone ${nodeId}` : zone);

@@ -148,7 +148,10 @@ it('ringfold removals goes on when a partition is split meanwhile', async () => 
     }
     yield piece(30);
   };
-  const { exitCode, stdout } = await run(['removals'], { adminAt: members.at });
+  const backups = { begin: async () => ({ parts: [], accounts: [] }) };
+  const adminAt = (address: string) =>
+    Object.defineProperty(members.at(address), 'backups', { value: backups });
+  const { exitCode, stdout } = await run(['removals'], { adminAt });
   expect(exitCode).toBe(0);
   const hashes = stdout
     .trim()

@@ -27,7 +27,7 @@ export const byNick = defineIndex({ name: 'by-nick', version: 1, of: game, keys:
 const VERSION_2 = RUNNING.replace(
   'schema: z.strictObject({ by: z.int() })',
   'version: 2, upcast: { 1: (data) => ({ ...data, level: 1 }) }, schema: z.strictObject({ by: z.int(), level: z.int() })',
-);
+).replace("name: 'by-nick', version: 1", "name: 'by-nick', version: 2");
 const STRICTER = RUNNING.replace('by: z.int()', 'by: z.int().refine((by) => by < 5)');
 const staged = (stage: string) => `${RUNNING} export const intake = [${stage}];`;
 const ON_WON = "name: 'new', of: game, events: ['won']";

@@ -1,4 +1,5 @@
 /** The tables and the output of `ringfold sql`. */
+
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -8,6 +9,7 @@ import { splitSqlStatements } from '../../../src/tools/sql/parse-sql.js';
 import { TABLE_NAMES } from '../../../src/tools/sql/tables.js';
 import { type GuardedNode, startGuardedNode } from '../../support/guarded-node.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
+import { WAIT_MS_MAX } from '../../support/wait-until.js';
 import { orderEvent, sqlAt, startSqlNode } from '../sql.js';
 
 const item = (sku: string, quantity: number, amountMinor: number) => ({
@@ -288,7 +290,9 @@ describe('with accounts', () => {
 it('applies a memory limit at the start of a query to the load', async () => {
   const { client, command, rows } = await startSqlNode();
   const events = { type: 'note-added', data: { text: 'text '.repeat(200) } };
-  await client.appendMany(Array.from({ length: 10_000 }, (_, at) => ({ customerId: `c${at}`, events })));
+  const items = Array.from({ length: 10_000 }, (_, at) => ({ customerId: `c${at}`, events }));
+  const outcomes = await client.appendMany(items, { deadlineMs: WAIT_MS_MAX });
+  expect(outcomes.find(({ ok }) => !ok)).toBeUndefined();
   const count = 'select count(*) from events';
   for (const limit of [
     "set memory_limit = '8MB'",
