@@ -31,8 +31,11 @@ let node: ShopNode;
 let metrics: PrometheusMetrics;
 let tracker: Tracker;
 
-async function open(model: Model = createModel([customer, activity])): Promise<void> {
-  node = await openShopNode({ database, model });
+async function open(
+  model: Model = createModel([customer, activity]),
+  acceptChange: string[] = [],
+): Promise<void> {
+  node = await openShopNode({ database, model, settings: { acceptChange } });
   metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
   tracker = trackerWith({});
 }
@@ -41,9 +44,9 @@ function trackerWith(parts: Partial<TrackerParts>): Tracker {
   return trackerOn(node, { metrics, ...parts });
 }
 
-async function reopen(model?: Model): Promise<void> {
+async function reopen(model?: Model, acceptChange: string[] = []): Promise<void> {
   await node.close();
-  await open(model);
+  await open(model, acceptChange);
 }
 
 beforeEach(async () => {
@@ -284,7 +287,7 @@ describe('messages', () => {
       events: { joined: { schema: z.object({}), fold: (state) => state } },
     });
     const noBots = filter({ name: 'no-bots', of: activity, keep: ({ type }) => type !== 'Bot Seen' });
-    await reopen(createModel([own, activity], [], [noBots]));
+    await reopen(createModel([own, activity], [], [noBots]), ['customer']);
     const batch = [
       identify({ name: 'Ana' }),
       order('Completed', EUR_30),
