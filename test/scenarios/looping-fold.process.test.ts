@@ -49,12 +49,10 @@ describe('ringfold start', () => {
     await runTask(client, 'bob', 'loops');
     await expect(taskOf(client, 'bob')).rejects.toMatchObject(stopped('did not return'));
     await runTask(client, 'ada', 'lingers');
-    const found = await patiently(async () => {
-      const ids = [];
-      for await (const { customerId } of client.find('count', 1)) ids.push(customerId);
-      return ids;
-    });
-    expect(found).toEqual(['ada']);
+    const search = () => patiently(() => client.find('count', 1).toArray());
+    await expect(search()).rejects.toMatchObject({ code: 'FOLD_FAILED', details: { customerId: 'bob' } });
+    await client.remove('bob');
+    expect(await search()).toMatchObject([{ customerId: 'ada' }]);
   });
 
   it.each(['loops', 'chains', 'spins'])('stops a stage that %s after an await', async (how) => {

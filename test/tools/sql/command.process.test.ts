@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { finished, spawnRingfold } from '../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
@@ -196,12 +195,8 @@ it('a mirror survives kills during a load and a rewrite', async () => {
 
 it('without DuckDB, a node starts and the command says how to install it', async () => {
   const directory = await temporaryDirectory();
-  const hooks = join(directory, 'hooks.mjs');
-  await writeFile(
-    hooks,
-    "export const resolve = (name, ...rest) => rest[1](name.replace('@duckdb', '@absent'), rest[0]);",
-  );
-  const register = `import { register } from 'node:module'; register('${pathToFileURL(hooks)}');`;
+  const register = `import { registerHooks } from 'node:module';
+    registerHooks({ resolve: (name, context, next) => next(name.replace('@duckdb', '@absent'), context) });`;
   await writeFile(join(directory, 'register.mjs'), register);
   const without = [
     'env',
