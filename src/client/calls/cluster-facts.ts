@@ -1,6 +1,5 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
-import { checkFeatureLevel } from '../../core/feature-levels.js';
 import type { ReadableModel, ReadableModelRequest } from '../../core/readable-model.js';
 import type { RouteUpdate } from '../../core/routes.js';
 import { traced } from '../tracing/call-trace.js';
@@ -18,25 +17,6 @@ export function askFeatureLevel(nodes: ClusterConnections, bounds: CallBounds): 
   return askRoutes(nodes, bounds, ({ isComplete, featureLevel = 0 }) =>
     isComplete ? featureLevel : undefined,
   );
-}
-
-/** The highest level that each client has seen. A cluster's level never falls. */
-const seenLevels = new WeakMap<ClusterConnections, number>();
-
-/**
- * Call it before a request that a node of the previous release would ignore a part of, or not know.
- * @throws INVALID_ARGUMENT below the level
- */
-export async function requireLevel(
-  nodes: ClusterConnections,
-  needed: number,
-  what: string,
-  bounds: CallBounds,
-): Promise<void> {
-  if ((seenLevels.get(nodes) ?? 0) >= needed) return;
-  const level = await askFeatureLevel(nodes, bounds);
-  seenLevels.set(nodes, level);
-  checkFeatureLevel(level, needed, what);
 }
 
 export function askReadableModel(

@@ -6,6 +6,7 @@ import { RingfoldError } from '../errors.js';
 import { FEATURE_LEVELS } from '../feature-levels.js';
 import { equalKeyRanges } from '../key-range.js';
 import { shortId } from '../short-id.js';
+import { byNodeId } from './by-node-id.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
 import { whatIsWrongWith } from './check-command.js';
 import type { ClusterRecord, Member, MemberStatus } from './cluster-record.js';
@@ -274,10 +275,6 @@ function copyOf({ nodeId, addresses, zone, featureLevelMax }: MemberProfile): Me
 
 function memberOf(record: ClusterRecord, nodeId: string): Member | undefined {
   return record.members.find((member) => member.nodeId === nodeId);
-}
-
-function byNodeId(one: Member, other: Member): number {
-  return one.nodeId < other.nodeId ? -1 : 1;
 }
 
 function unknown(record: ClusterRecord, nodeId: string): RingfoldError {

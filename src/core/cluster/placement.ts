@@ -9,9 +9,11 @@
  *
  * The placement does not remember earlier positions, because they would have to be part of the replicated record.
  */
+
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';
 import { assignReplicas, type Preferences } from './assign-replicas.js';
+import { byNodeId } from './by-node-id.js';
 import type { ClusterRecord, Member } from './cluster-record.js';
 import type { MakeRing } from './ring.js';
 import { spreadReplicas } from './spread-replicas.js';
@@ -92,10 +94,6 @@ function keptPlaces(record: ClusterRecord, activeCount: number): string[] {
   const dead = record.members.filter(({ status }) => status === 'dead').sort(byNodeId);
   const voters = voterCountOf(Math.min(record.replicationFactor, activeCount + dead.length));
   return dead.slice(0, Math.max(0, voters - activeCount)).map(({ nodeId }) => nodeId);
-}
-
-function byNodeId(one: Member, other: Member): number {
-  return one.nodeId < other.nodeId ? -1 : 1;
 }
 
 /**

@@ -3,8 +3,10 @@
  * declares its model before it serves. The record refuses a model that lacks a guard, or has changed a definition whose
  * stored results cannot be computed again without a new version.
  */
+
 import { z } from 'zod';
 import { partOf } from '../model/state-code.js';
+import { byNodeId } from './by-node-id.js';
 
 /**
  * Versions of views and aggregates that the cluster remembers beside those of the running model. Past this limit, it
@@ -196,10 +198,6 @@ function builtInMember(nodeId: string): RecordedMember {
 
 function hasAuthorModel({ guards, codeFingerprint }: RecordedMember): boolean {
   return guards.length > 0 || codeFingerprint !== 0;
-}
-
-function byNodeId(one: RecordedMember, other: RecordedMember): number {
-  return one.nodeId < other.nodeId ? -1 : 1;
 }
 
 function definitionsFor({ definitions }: RecordedModel, { replaced = [] }: ModelDeclaration) {
