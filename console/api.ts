@@ -31,6 +31,8 @@ export class ApiError extends Error {
   readonly invalid: { readonly path: string; readonly reason: string } | undefined;
   /** The account may not use the operators' port, but this one. */
   readonly httpPort: string | undefined;
+  /** A person was not removed, because other customers may have its data. */
+  readonly hasRelatedCustomers: boolean;
 
   constructor({
     detail,
@@ -44,6 +46,7 @@ export class ApiError extends Error {
     this.hasSessionEnded = details?.hasSessionEnded !== undefined;
     this.isBehindTruncation = details?.reason === 'truncated';
     this.hasNoAccounts = details?.hasNoAccounts !== undefined;
+    this.hasRelatedCustomers = details?.reason === 'related-customers';
     this.httpPort = details?.httpPort?.toString();
     const { path, reason } = details ?? {};
     this.invalid = path && reason ? { path: String(path), reason: String(reason) } : undefined;

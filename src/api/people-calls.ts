@@ -1,6 +1,6 @@
 /** The entries in the table of calls for identifiers, links and persons. */
 
-import { callCodec, EMPTY, each, onlyField, plain, v1 } from '../codec/plain.js';
+import { ABSENT_IF_EMPTY, callCodec, EMPTY, each, onlyField, plain, v1 } from '../codec/plain.js';
 import { getPersonCodec, IDENTIFIER_CHANGE, identifyCodec, LISTED_REFUSAL } from '../codec/shop/people.js';
 import { checkedCustomerId } from '../codec/wire/checks.js';
 import { explainCodec } from '../codec/wire/explain.js';
@@ -13,6 +13,8 @@ import {
   type Person,
   type PersonRequest,
   REMOVED_RECORD,
+  type RemovePersonRequest,
+  type RemovePersonResult,
 } from '../core/shop/people.js';
 import { DELETION_REQUEST } from '../core/shop/write-keys.js';
 import { call, type Filter } from './call.js';
@@ -161,9 +163,15 @@ export const PEOPLE_CALLS = {
 
   removePerson: call({
     kind: 'command',
-    codec: callCodec(
+    codec: callCodec<RemovePersonRequest, RemovePersonResult>(
       plain(v1.RemovePersonRequest, { customerId: checkedCustomerId }),
-      plain(v1.RemovePersonResponse),
+      plain(v1.RemovePersonResponse, {
+        leftOut: ABSENT_IF_EMPTY,
+        searchFailure: {
+          toWire: (text: string | undefined) => text ?? '',
+          fromWire: (text) => (text ?? 'the node has an older release, which does not search') || undefined,
+        },
+      }),
     ),
     route: 'any_node',
     right: (caller) => caller.need('remove', ALL),

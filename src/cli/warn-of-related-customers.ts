@@ -18,7 +18,7 @@ import { identifierIn, looksLikeIdentifier } from './find-person.js';
 const RELATED_DEADLINE_MS = 60_000;
 
 /**
- * Names the customers that an export or a removal leaves out, although they may have the person's data.
+ * Names the customers that an export leaves out, or a removal that has found nobody, although they may have the data.
  * @throws REVISION_CONFLICT if `who` names two people
  */
 export async function warnOfRelatedCustomers(
@@ -28,20 +28,13 @@ export async function warnOfRelatedCustomers(
   action: 'export' | 'remove',
 ): Promise<DoubtfulCustomers> {
   const { notes } = session;
-  if (person !== undefined) await checkAddressOwner(session, client, { who, person }, action);
+  if (person !== undefined) await warnOfDoubtfulPerson(session, client, { who, person }, action);
   const doubtful = await doubtfulCustomers(
     searchOf(session, client),
     person?.customers ?? [],
     identifierIn(who),
   );
   const { leftOut, searchFailure } = doubtful;
-  const guesses = person?.links.filter(isProvisional) ?? [];
-  if (guesses.length > 0) {
-    const pairs = guesses.map(({ customerIds }) => customerIds.join(' + ')).join(', ');
-    await notes.prose(
-      printable(`Only a contact or a device joins these customers, so they may be two people: ${pairs}.`),
-    );
-  }
   if (searchFailure !== undefined)
     await notes.prose(
       printable(
@@ -60,13 +53,23 @@ export async function warnOfRelatedCustomers(
   return doubtful;
 }
 
-/** @throws REVISION_CONFLICT if the address that has found the person is somebody else's own */
-async function checkAddressOwner(
+/**
+ * Says if the person may be two people, or another one than was meant.
+ * @throws REVISION_CONFLICT if the address that has found the person is somebody else's own
+ */
+export async function warnOfDoubtfulPerson(
   session: Session,
   client: Client,
   { who, person }: { who: string; person: Person },
   action: 'export' | 'remove',
 ): Promise<void> {
+  const guesses = person.links.filter(isProvisional);
+  if (guesses.length > 0) {
+    const pairs = guesses.map(({ customerIds }) => customerIds.join(' + ')).join(', ');
+    await session.notes.prose(
+      printable(`Only a contact or a device joins these customers, so they may be two people: ${pairs}.`),
+    );
+  }
   const { kind, value } = identifierIn(who);
   if (kind !== 'email' || !looksLikeIdentifier(who)) return;
   const rivalry = await addressRivalry(searchOf(session, client), person.customers, value).catch((thrown) => {

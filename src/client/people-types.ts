@@ -103,7 +103,7 @@ export interface PersonOptions extends CallOptions {
 export interface PersonLookupOptions extends PersonOptions {
   /** Further parts to read in the same request. If one of them fails or is not allowed, the call fails. */
   include?: PersonIncludes;
-  /** Also searches for `relatedIds`, as before a removal. It needs all partitions. */
+  /** Also searches for `relatedIds`. It needs all partitions. */
   related?: boolean;
 }
 
@@ -236,9 +236,17 @@ export interface Persons {
    * failure, look the person up again and remove what is left.
    * @param person as `person` has returned it
    * @throws REVISION_CONFLICT if the person has changed since, is in conflict, or was found by an email address that is
-   * not its present one
+   * not its present one. Also, with the reason `related-customers`, if other customers may have its data
    */
-  remove(person: Pick<Person, 'id' | 'customers'>, options?: CallOptions): Promise<RemovePersonResult>;
+  remove(
+    person: Pick<Person, 'id' | 'customers'>,
+    options?: RemovePersonOptions,
+  ): Promise<RemovePersonResult>;
+}
+
+export interface RemovePersonOptions extends CallOptions {
+  /** Keeps the customers that share an email address, a number or a sale with the person. Default: they stop the removal. */
+  alone?: boolean;
 }
 
 /** Each method takes one identifier, such as `{ email }`. */

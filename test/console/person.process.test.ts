@@ -345,6 +345,12 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await page.reload();
     await client.append('twin', onDay(1, 'registered', { email: 'di-2@example.com' }));
     await submit(page, 'Erase', { confirm: 'di' });
+    await page
+      .getByRole('dialog')
+      .getByText(/"twin".*tick the box/)
+      .waitFor();
+    await page.getByLabel('Keep the other customers').check();
+    await page.getByRole('dialog').getByRole('button', { name: 'Erase' }).click();
     await page.getByText(/Not erased, .*: twin/).waitFor();
     await page.getByText('Erased 2 customers. Every node has confirmed it.').waitFor();
     await page.getByText('There is no customer with this id').waitFor();

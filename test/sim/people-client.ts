@@ -261,7 +261,11 @@ export class SimPeopleClient {
       await port.call('remove', { customerId: customerIds[0]! });
       removal.removedIds = customerIds;
     } else {
-      const expected = { expectedCustomerIds: customerIds, expectedIdentifiers: identifiers.length };
+      const expected = {
+        expectedCustomerIds: customerIds,
+        expectedIdentifiers: identifiers.length,
+        alone: true,
+      };
       const result = await port.call('removePerson', { customerId: person.personId, ...expected });
       removal.removedIds = result.customerIds;
     }

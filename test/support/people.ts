@@ -54,7 +54,10 @@ export function peopleOf(store: () => Calls) {
     async removePerson(customerId: string) {
       const { ids: expectedCustomerIds, customers } = await person(customerId);
       const expectedIdentifiers = customers.flatMap(({ identifiers }) => identifiers).length;
-      return await store().removePerson({ customerId, expectedCustomerIds, expectedIdentifiers }, anyCall);
+      return await store().removePerson(
+        { customerId, expectedCustomerIds, expectedIdentifiers, alone: true },
+        anyCall,
+      );
     },
     async review() {
       const listed = [];

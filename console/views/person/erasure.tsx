@@ -49,8 +49,10 @@ function outcomeOf(done: string, receipt: Receipt | undefined): Outcome {
 }
 
 /** Replaces the node's advice, which is meant for users of the API. */
-function explainChangedPerson(error: unknown): never {
+function explainRefusal(error: unknown): never {
   if (!(error instanceof ApiError) || error.status !== 412) throw error;
+  if (error.hasRelatedCustomers)
+    throw new Error(error.message.replace(/add --alone.*/, 'tick the box, and erase again'));
   throw new Error(
     'the person has other customers or identifiers now, so this attempt erased nothing: reload the page',
   );
@@ -61,11 +63,13 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
   const id = printable(customerId);
   const customerIds = linked?.customers.map((customer) => customer.customerId) ?? [customerId];
   const ids = customerIds.map((one) => printable(one));
+  const [hasRelated, setHasRelated] = useState(false);
   const erase = async (form: FormData) => {
     checkTypedId(form, id);
     // The version makes the node refuse if the person has other customers than this dialog names.
     const path = withQuery(linked ? personPath(customerId) : customerPath(customerId), {
       version: linked?.version,
+      alone: form.has('alone') || undefined,
       receipt: true,
     });
     const {
@@ -73,7 +77,10 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
       receipt,
       leftOut = [],
       searchFailure,
-    } = await ask<Partial<RemovedPerson>>(path, { method: 'DELETE' }).catch(explainChangedPerson);
+    } = await ask<Partial<RemovedPerson>>(path, { method: 'DELETE' }).catch((error) => {
+      if (error instanceof ApiError && error.hasRelatedCustomers) setHasRelated(true);
+      return explainRefusal(error);
+    });
     dropFormDrafts(customerIds);
     const isRepeat = erasedIds?.length === 0;
     const done = isRepeat ? 'This person was already erased.' : `Erased ${counted(ids.length, 'customer')}.`;
@@ -108,6 +115,11 @@ export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
         </p>
       )}
       <TypedId id={id} />
+      {hasRelated && (
+        <label class="row">
+          <input type="checkbox" name="alone" /> Keep the other customers, who are other people
+        </label>
+      )}
     </Change>
   );
 }

@@ -14,7 +14,7 @@ import { awaitReceipt, receiptText } from '../output/erasure-receipt.js';
 import { customersTable } from '../output/person-text.js';
 import type { ProgramParts } from '../program-dependencies.js';
 import { setAction } from '../session.js';
-import { warnOfRelatedCustomers } from '../warn-of-related-customers.js';
+import { warnOfDoubtfulPerson, warnOfRelatedCustomers } from '../warn-of-related-customers.js';
 
 interface RemoveCommandOptions {
   aggregate?: string;
@@ -36,10 +36,12 @@ export function addRemoveCommand(program: Command, parts: ProgramParts): void {
       new Option('--person', 'remove all linked customers too, and keep their older data out').conflicts([
         'aggregate',
         'expected',
-        'alone',
       ]),
     )
-    .option('--alone', 'remove only this customer, although it is linked to users or guests')
+    .option(
+      '--alone',
+      'keep the linked customers, or with --person those that share its address, number or sale',
+    )
     .option('--receipt', 'wait until every replica has cleared its files, and print a receipt')
     .option('-y, --yes', 'do not ask for confirmation (required without a terminal)')
     .addHelpText('after', EXAMPLES);
@@ -55,7 +57,8 @@ Examples:
 You cannot undo this. Later events of the same customer get higher revisions.
 For what a removal does not reach, see docs/guides/privacy-requests.md.
 Exit code 3: there was nothing to remove.
-Exit code 4: the customer is linked, so it needs --person or --alone.
+Exit code 4: the customer is linked, so it needs --person or --alone. Or other
+customers may have the person's data: link them, or add --alone.
 Exit code 5: with --receipt, a node has not confirmed within two minutes, or
 within --deadline.`;
 
@@ -132,11 +135,11 @@ async function removePerson(
   const customers = counted(person.customers.length, 'customer');
   // The list names the person, so it stays out of the receipt on stdout.
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
-  const doubtful = await warnOfRelatedCustomers(session, client, { who, person }, 'remove');
+  await warnOfDoubtfulPerson(session, client, { who, person }, 'remove');
   if (!options.yes && person.conflicts.length === 0)
     await confirmRemoval(session, `${customers} with their identifiers`);
   const { otherIds, ...result } = await client.persons
-    .remove(person, { deadlineMs: PERSON_DEADLINE_MS, ...session.callOptions })
+    .remove(person, { deadlineMs: PERSON_DEADLINE_MS, ...session.callOptions, alone: options.alone })
     .catch((thrown) => Promise.reject(withNextStep(RingfoldError.from(thrown), person.id)));
   await checkNobodyElse(session, client, who, result.customerIds);
   const ids = [...result.customerIds, ...otherIds];
@@ -148,10 +151,7 @@ async function removePerson(
     resultText(result.customerIds.join(', '), result),
     `released ${identifiers}; older data stays out from now on`,
   ];
-  return (
-    (await reportPerson(session, client, options, { result: { ...result, ...doubtful }, ids, lines })) ??
-    EXIT.ok
-  );
+  return (await reportPerson(session, client, options, { result, ids, lines })) ?? EXIT.ok;
 }
 
 /**
@@ -185,7 +185,7 @@ async function reportPerson(
   if (session.settings.json) await session.out.line(JSON.stringify({ ...result, receipt }));
   else if (receipt !== undefined)
     await session.out.line(receiptText(session, [...lines, ...leftOutLines(result)], receipt));
-  else if (lines.length > 0) await session.out.line(lines.join('\n'));
+  else if (lines.length > 0) await session.out.line([...lines, ...leftOutLines(result)].join('\n'));
   return receipt?.complete === false ? EXIT.unavailable : undefined;
 }
 

@@ -27,6 +27,7 @@ import type {
   PersonOptions,
   PersonReadOptions,
   Persons,
+  RemovePersonOptions,
   Unlinked,
 } from '../people-types.js';
 import { tracedStream } from '../tracing/call-trace.js';
@@ -211,15 +212,16 @@ export class PeopleClient implements Persons, IdentifierControl {
 
   async remove(
     person: Pick<Person, 'id' | 'customers'>,
-    options: CallOptions = {},
+    options: RemovePersonOptions = {},
   ): Promise<domain.RemovePersonResult> {
-    const checked = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () => {
+    const checked = checkRequest(options, [...CALL_OPTIONS, 'alone'], this.deadlineMs, () => {
       checkArray(person?.customers, "the person's customers");
       return CALLS.removePerson.requestSerialize({
         customerId: checkedId(person.id),
         expectedCustomerIds: person.customers.map(({ customerId }) => customerId),
         expectedIdentifiers: person.customers.reduce((sum, { identifiers }) => sum + identifiers.length, 0),
         email: LOOKUP_ADDRESSES.get(person.customers),
+        alone: options.alone === true,
       });
     });
     try {

@@ -192,6 +192,8 @@ export interface RemovePersonRequest {
   readonly expectedIdentifiers: number;
   /** The email address by which the caller has found the person, if it has used one. */
   readonly email?: string | undefined;
+  /** Removes the person although other customers may have its data. */
+  readonly alone?: boolean | undefined;
 }
 
 export interface RemovePersonResult {
@@ -200,6 +202,10 @@ export interface RemovePersonResult {
   readonly otherIds: readonly string[];
   readonly removedStreams: number;
   readonly removedValues: number;
+  /** With `alone`: the customers that stay, although they share an email address, a number or a sale with the person. */
+  readonly leftOut?: readonly string[];
+  /** Why `leftOut` may be incomplete. */
+  readonly searchFailure?: string;
 }
 
 /** All methods fail with RingfoldError. None checks rights, and each can be repeated. */

@@ -6,6 +6,7 @@ import { normalEmail } from '../model/normal-forms.js';
 import type { CustomerState, Profile } from './customer-state.js';
 import { isJunkEmail } from './email-address.js';
 import type { Identifier, PersonCustomer } from './people.js';
+import { showsRedaction } from './profile/redaction-marks.js';
 import { hasStandIn } from './provisional-link-evidence.js';
 
 /** The lookups that the search needs. The caller supplies them, so that its own rights apply. */
@@ -21,29 +22,32 @@ export interface CustomerSearch {
 }
 
 export interface DoubtfulCustomers {
-  readonly leftOut?: string[];
+  /** Customers outside the person who share an email address, a number or a sale with it. */
+  readonly leftOut?: readonly string[];
   /** Why `leftOut` may be incomplete. */
   readonly searchFailure?: string;
 }
 
 /**
- * Finds customers outside a person who share an email address, a phone number, a sale or a vendor's number with it. It
- * never fails, because a failed search must not stop an export or a removal.
+ * Finds customers outside a person who share an email address, a phone number, a sale or a vendor's number with it.
  * @param asked the identifier by which the person was looked up
+ * @param onFailure may throw to end the search, which otherwise goes on after a failed lookup
  */
 export async function doubtfulCustomers(
   search: CustomerSearch,
-  customers: readonly Omit<PersonCustomer, 'state'>[],
+  customers: readonly Pick<PersonCustomer, 'customerId' | 'kind' | 'identifiers'>[],
   asked?: Identifier,
+  onFailure?: (error: RingfoldError) => void,
 ): Promise<DoubtfulCustomers> {
   let searchFailure: string | undefined;
   const recordFailure = (thrown: unknown) => {
+    onFailure?.(RingfoldError.from(thrown));
     searchFailure ??= RingfoldError.from(thrown).message;
     return [];
   };
   const contacts = new Map<string, Identifier>();
   const add = (kind: string, value: unknown) => {
-    if (typeof value !== 'string' || value === '') return;
+    if (typeof value !== 'string' || value === '' || showsRedaction({ name: kind, value })) return;
     if (kind === 'phone' || (kind === 'email' && !isJunkEmail(normalEmail(value))))
       contacts.set(`${kind} ${value}`, { kind, value });
   };

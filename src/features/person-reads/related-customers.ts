@@ -2,15 +2,17 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { customer as customerAggregate } from '../../core/shop/customer.js';
+import type { CustomerSearch } from '../../core/shop/possibly-related-customers.js';
 import { RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import { isByContact } from '../../core/shop/provisional-link-evidence.js';
 import { NAMING_EVENTS } from '../../core/shop/sales/buyer-names.js';
 import { derivedId } from '../../core/shop/sales/derived-ids.js';
 import { saleNameOf } from '../../core/shop/sales/suppression-names.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { shortSha256 } from '../../lib/binary/sha256.js';
 import { uuidBytes } from '../../lib/uuid/uuid.js';
-import { findAll, STREAM_EXISTS } from '../base/reserved-streams.js';
+import { type FeatureCalls, findAll, LINEARIZABLE, STREAM_EXISTS } from '../base/reserved-streams.js';
 import { identity, namedSalesIndex } from '../identity/aggregates.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { EMAIL } from '../identity/identifiers.js';
@@ -52,6 +54,25 @@ export async function relatedCustomers(
   const buyers = await withCustomerEvents(services, person, context);
   for (const customer of new Set([...person.filter(isKnown), ...buyers])) await search.from(customer);
   return [...search.foundIds].sort();
+}
+
+/** The lookups that find customers by the email address or phone number in their profiles. */
+export function profileSearch(
+  calls: Pick<FeatureCalls, 'get' | 'find'>,
+  context: CallContext,
+): Pick<CustomerSearch, 'stateOf' | 'find'> {
+  return {
+    async stateOf(customerId) {
+      const found = await calls.get({ customerId, aggregateType: 'customer', ...LINEARIZABLE }, context);
+      return found.status === 'found' ? parseJsonBytes(found.state) : {};
+    },
+    async find({ kind: index, value }) {
+      const customerIds: string[] = [];
+      for await (const { customerId } of findAll(calls, index, { equals: value }, context))
+        customerIds.push(customerId);
+      return customerIds;
+    },
+  };
 }
 
 class RelatedSearch {

@@ -1,8 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
-import { isIdOwnAddress } from '../../core/shop/address-periods.js';
-import { customer as customerAggregate } from '../../core/shop/customer.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/shop/people.js';
 import { accountNameOf } from '../../core/shop/vendor-customer-numbers.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
@@ -10,21 +8,22 @@ import { waitingForIndexes } from '../base/patient-calls.js';
 import { ReservedStreams } from '../base/reserved-streams.js';
 import { identity } from '../identity/aggregates.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
-import { ANONYMOUS, CUSTOMER_ID, isJunk, nameOf, normalized, PHONE } from '../identity/identifiers.js';
+import { ANONYMOUS, CUSTOMER_ID, isJunk, PHONE } from '../identity/identifiers.js';
 import { conflictsOf, inOrder, isKnown, linksOf } from '../identity/person-graph.js';
 import { storePresumedLinks } from '../identity/presumed-links.js';
+import { profileIdentifiers } from '../identity/profile-identifiers.js';
 import { findMentions, redactMentions } from '../identity/redact-mentions.js';
 import { recordIdentifier, salesToSuppress, withCustomerEvents } from '../identity/sales-for-removal.js';
 import type { IdentityServices } from '../identity/services.js';
 import { customersOfNumber, identifierOf, numbersOf } from '../identity/vendor-number-lookup.js';
 import { readPerson, storedPerson } from '../person-reads/person-reading.js';
 import { checkOwnAddress } from './check-own-address.js';
+import { checkRelated } from './check-related.js';
 import { RemovalRecord } from './removal-record.js';
 import { recordScope, storedWithdrawals } from './removal-scope.js';
 import { keepVendorDeletions } from './vendor-deletions.js';
 
 const STEPS_AT_ONCE_MAX = 64;
-const PROFILE_EVENTS = ['registered', 'email-changed', 'phone-changed'];
 
 /** Finishes the moves of a person's sales. Returns the ids of its entries that belong to others, but cannot move. */
 export type SettleSales = (
@@ -55,6 +54,7 @@ export async function removePerson(
   const isRepeat = await record.load();
   checkExpected(listed, request, isRepeat);
   if (request.email && !isRepeat) await checkOwnAddress(services, listed, request.email, context);
+  const related = await checkRelated(services, listed, request, context);
   const foreignIds = await settleSales?.(listed, context);
   // Settling may have linked an imported customer.
   if (foreignIds !== undefined)
@@ -98,6 +98,7 @@ export async function removePerson(
     customerIds: [...customerIds],
     otherIds: [...record.customerIds, ...record.otherIds].filter((id) => !customerIds.has(id)),
     ...removed,
+    ...related,
   };
 }
 
@@ -238,29 +239,6 @@ export async function namesOf(
       names.push(identifier);
   }
   return names;
-}
-
-/**
- * Returns the email addresses and phone numbers that the customer has had. A customer that was never identified has its
- * addresses and numbers only in its events, or as its id.
- */
-async function profileIdentifiers(services: IdentityServices, customerId: string, context: CallContext) {
-  const found = new Map<string, Identifier>();
-  const add = (kind: string, value: unknown) => {
-    const identifier = typeof value === 'string' ? normalized({ kind, value }) : undefined;
-    if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
-  };
-  for await (const event of services.streams.events(customerId, customerAggregate, context)) {
-    if (!PROFILE_EVENTS.includes(event.type)) continue;
-    // A model file may have replaced the aggregate, so the data can be anything.
-    const { email, phone } = Object(event.data);
-    add('email', email);
-    add('phone', phone);
-  }
-  const addresses = [...found.values()].flatMap(({ kind, value }) => (kind === 'email' ? value : []));
-  if (customerId.startsWith('+')) add('phone', customerId);
-  else if (isIdOwnAddress(customerId, addresses)) add('email', customerId);
-  return [...found.values()];
 }
 
 /**

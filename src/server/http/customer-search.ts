@@ -2,8 +2,7 @@ import type { Calls } from '../../api/calls.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { IDENTITY_AGGREGATE } from '../../core/reserved-names.js';
 import { type CustomerSearch, knownIdsOf } from '../../core/shop/possibly-related-customers.js';
-import { findAll, LINEARIZABLE } from '../../features/base/reserved-streams.js';
-import { parseJsonBytes } from '../../lib/binary/bytes.js';
+import { profileSearch } from '../../features/person-reads/related-customers.js';
 
 /** The lookups that find unlinked customers who may belong to a person. They run with the caller's rights. */
 export function customerSearch(
@@ -12,20 +11,11 @@ export function customerSearch(
 ): CustomerSearch {
   const aggregateType = 'customer';
   return {
-    async stateOf(customerId) {
-      const found = await calls.get({ customerId, aggregateType, ...LINEARIZABLE }, context);
-      return found.status === 'found' ? parseJsonBytes(found.state) : undefined;
-    },
+    ...profileSearch(calls, context),
     personOf: async (who) => knownIdsOf((await calls.getPerson({ who, aggregateType }, context)).customers),
     async relatedTo(who) {
       const request = { who, aggregateType: IDENTITY_AGGREGATE, withRelated: true };
       return (await calls.getPerson(request, context)).relatedIds ?? [];
-    },
-    async find({ kind: index, value }) {
-      const customerIds: string[] = [];
-      for await (const { customerId } of findAll(calls, index, { equals: value }, context))
-        customerIds.push(customerId);
-      return customerIds;
     },
   };
 }

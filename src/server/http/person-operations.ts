@@ -9,9 +9,8 @@ import { LIMITS } from '../../core/limits.js';
 import { parsePath } from '../../core/model/path-text.js';
 import type { Person, PersonRequest } from '../../core/shop/people.js';
 import { personToRemove } from '../../core/shop/person-to-remove.js';
-import { doubtfulCustomers, isContactKind } from '../../core/shop/possibly-related-customers.js';
+import { isContactKind } from '../../core/shop/possibly-related-customers.js';
 import { momentText } from '../../lib/time/moment.js';
-import { customerSearch } from './customer-search.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventJson, orderJson, storedJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
@@ -186,11 +185,17 @@ function removePerson(environment: HttpEnvironment): Operation {
       ...CUSTOMER,
       ...BY,
       version: z.string().describe('Read the person first, and pass its `version`.'),
+      alone: z
+        .boolean()
+        .default(false)
+        .describe(
+          'Keep the customers that share an email address, a number or a sale with the person. Without it, they stop the removal with status 412.',
+        ),
       ...RECEIPT,
     },
     answer: schemas.RemovedPerson,
     checkRights: (caller) => caller.need('remove', ALL),
-    async run({ id, by, version, receipt }, { context }) {
+    async run({ id, by, version, alone, receipt }, { context }) {
       const who = whoOf(id, by);
       const person = await personToRemove((aggregateType) =>
         calls.getPerson({ who, aggregateType }, context),
@@ -210,24 +215,20 @@ function removePerson(environment: HttpEnvironment): Operation {
           'REVISION_CONFLICT',
           '`version` does not match the person, whose customers or identifiers may have changed: get it again from GET /v1/persons/{id}',
         );
-      const doubtful = await doubtfulCustomers(customerSearch(calls, context), person.customers);
       // An interrupted removal may have removed the named customer already.
       const isLeft = person.customers.some(({ customerId }) => customerId === id);
       const { otherIds, ...removed } = await calls.removePerson(
         {
           customerId: isLeft ? id : person.personId,
           ...expectationOf(person),
+          alone,
           ...(by === 'email' && { email: id }),
         },
         context,
       );
-      if (!receipt) return { ...removed, ...doubtful };
+      if (!receipt) return removed;
       const ids = [...removed.customerIds, ...otherIds];
-      return {
-        ...removed,
-        ...doubtful,
-        receipt: await receiptOf(calls, ids, 'the removal is done', context),
-      };
+      return { ...removed, receipt: await receiptOf(calls, ids, 'the removal is done', context) };
     },
   });
 }

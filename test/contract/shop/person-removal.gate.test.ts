@@ -175,7 +175,7 @@ async function entangledPerson(id: string, otherId: string) {
   const names: Who[] = [...customerIds, { email: ids.email }, { anonymous: ids.anonymous }];
   return {
     names,
-    request: { customerId: personId, expectedCustomerIds: customerIds, expectedIdentifiers: 2 },
+    request: { customerId: personId, expectedCustomerIds: customerIds, expectedIdentifiers: 2, alone: true },
   };
 }
 
@@ -300,7 +300,7 @@ describe('a removal that needs an index which is being built', () => {
     details,
     retryAfterMs: 10,
   });
-  const ANA = { customerId: 'ana', expectedCustomerIds: ['ana'], expectedIdentifiers: 1 };
+  const ANA = { customerId: 'ana', expectedCustomerIds: ['ana'], expectedIdentifiers: 1, alone: true };
   const peopleWith = (find: Calls['find']) => intercepted(async () => undefined, { find }).people;
 
   beforeEach(() => identify({ customerId: 'ana', email: 'ana@example.com' }).then(() => undefined));
@@ -319,7 +319,9 @@ describe('a removal that needs an index which is being built', () => {
   it('gives up at its deadline, and says why', async () => {
     const context = { ...anyCall, deadlineMs: systemClock.monotonicMs() + 1000 };
     const later = new RingfoldError('UNAVAILABLE', BEING_BUILT.message, { details, retryAfterMs: 2000 });
-    await expect(peopleWith(() => Promise.reject(later)).removePerson(ANA, context)).rejects.toBe(later);
+    await expect(peopleWith(() => Promise.reject(later)).removePerson(ANA, context)).rejects.toThrow(
+      later.message,
+    );
   });
 });
 

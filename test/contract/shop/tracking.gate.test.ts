@@ -90,7 +90,10 @@ async function removePerson(customerId: string): Promise<void> {
   const expectedCustomerIds = customers.map((one) => one.customerId);
   const expectedIdentifiers = customers.flatMap(({ identifiers }) => identifiers).length;
   await onceBuilt(() =>
-    node.features.people.removePerson({ customerId, expectedCustomerIds, expectedIdentifiers }, anyCall),
+    node.features.people.removePerson(
+      { customerId, expectedCustomerIds, expectedIdentifiers, alone: true },
+      anyCall,
+    ),
   );
 }
 

@@ -34,8 +34,11 @@ describe('the command line', () => {
     const exported = await ringfold(`export --person email=${email}`);
     expect(exported.stdout.match(/[AG]-\d(?=")/g)).toEqual(['A-1', 'G-1']);
     expect(exported.stderr).toMatch(/NOT\sexported:\sshop-7\s\(Ana@Example\.com\)\./);
+    const refused = await ringfold(`remove --person email=${email} --yes --receipt`);
+    expect(refused).toMatchObject({ exitCode: 4, stdout: '' });
+    expect(refused.stderr).toMatch(/"shop-7".*--alone/s);
     for (const customerIds of [['ana', email], []]) {
-      const { stdout } = await ringfold(`remove --person email=${email} --yes --json`);
+      const { stdout } = await ringfold(`remove --person email=${email} --alone --yes --json`);
       expect(JSON.parse(stdout)).toMatchObject({ customerIds, leftOut: ['shop-7'] });
     }
   });
@@ -91,11 +94,11 @@ describe('the command line', () => {
       stderr: expect.stringContaining('--person'),
     });
     await guarded.root.append('twin', { type: 'registered', data: { email } });
-    const removed = await ringfold('remove --person shop-7 --yes');
-    expect(removed.stderr).toMatch(/NOT\s+removed:\s+twin\s\(ana@example\.com\)\./);
+    const removed = await ringfold('remove --person shop-7 --alone --yes');
     expect(removed.stderr).toContain(`email=${email}`);
     expect(removed.stdout).toBe(
-      'removed 2 streams of ana, shop-7\nreleased 1 identifier; older data stays out from now on\n',
+      'removed 2 streams of ana, shop-7\nreleased 1 identifier; older data stays out from now on\n' +
+        "left out, although they may have the person's data: twin\n",
     );
     for (const line of ['remove --person ana --yes', 'export --person ana'])
       expect((await ringfold(line)).exitCode).toBe(EXIT.notFound);
@@ -141,7 +144,12 @@ describe('HTTP', () => {
     await ask('PUT /v1/customers/ana/links/shop-7');
     expect((await remove(seen)).json.code).toBe('REVISION_CONFLICT');
     await guarded.root.append('till-3', { type: 'email-changed', data: { email } });
-    expect((await remove((await ask('GET /v1/persons/ana')).json.version)).json).toMatchObject({
+    const { version } = (await ask('GET /v1/persons/ana')).json;
+    expect(await remove(version)).toMatchObject({
+      status: 412,
+      json: { details: { reason: 'related-customers', leftOut: '["till-3"]' } },
+    });
+    expect((await remove(`${version}&alone`)).json).toMatchObject({
       customerIds: ['ana', 'shop-7'],
       leftOut: ['till-3'],
     });

@@ -69,7 +69,7 @@ async function inOutage<Story extends { last: Statement }>(prepare: (id: string)
 
 async function removePerson(customerId: string): Promise<void> {
   await shop.node.store.removePerson(
-    { customerId, expectedCustomerIds: [customerId], expectedIdentifiers: 0 },
+    { customerId, expectedCustomerIds: [customerId], expectedIdentifiers: 0, alone: true },
     shop.context,
   );
 }

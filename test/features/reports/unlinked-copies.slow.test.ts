@@ -322,7 +322,7 @@ describe.for(['a report', 'a tracked user'] as const)('after the merge of %s', (
     const { ways, holders, userId, report } = newOrder();
     await ways[way]();
     await ways['a webhook']();
-    await shop.client.persons.remove((await shop.client.person(userId))!);
+    await shop.client.persons.remove((await shop.client.person(userId))!, { alone: true });
     await ways[way]();
     await report({}, { asOf: new Date(LATER) });
     expect(await holders()).toEqual({ buyer: [50, 50] });
@@ -332,7 +332,7 @@ describe.for(['a report', 'a tracked user'] as const)('after the merge of %s', (
     const { ways, holders, email } = newOrder();
     await ways[way]();
     await ways['a webhook']();
-    await shop.client.persons.remove((await shop.client.person({ email }))!);
+    await shop.client.persons.remove((await shop.client.person({ email }))!, { alone: true });
     await ways[way]();
     await ways['a webhook']();
     expect(await holders()).toEqual({});
@@ -369,7 +369,7 @@ describe('a merged file of an order and its refund', () => {
 
   it("stays out once the shop's buyer is removed", async () => {
     const { buyer, importing, file, holders } = await merged('before');
-    await shop.client.persons.remove(buyer);
+    await shop.client.persons.remove(buyer, { alone: true });
     await importing(file);
     expect(await holders()).toEqual({});
   });
@@ -378,7 +378,7 @@ describe('a merged file of an order and its refund', () => {
 describe('a late record of an order that has left its customer', () => {
   type Order = ReturnType<typeof newOrder>;
   const removeBuyer = async ({ email }: Order) =>
-    shop.client.persons.remove((await shop.client.person({ email }))!);
+    shop.client.persons.remove((await shop.client.person({ email }))!, { alone: true });
 
   const reported = (kind: 'refund' | 'payment') => async (order: Order, amount: number) => {
     const charge = { id: `re_${amount}_${order.number}`, orderId: String(order.number), ...euros(amount) };
@@ -469,7 +469,7 @@ describe('a late record of an order that has left its customer', () => {
     await order.report();
     await order.report({}, { customerId: nextId, asOf: new Date(LATER) });
     expect(await order.holders()).toEqual({ next: [50, 0] });
-    await shop.client.persons.remove((await shop.client.person(nextId))!);
+    await shop.client.persons.remove((await shop.client.person(nextId))!, { alone: true });
     expect(await reported('refund')(order, 20)).toBe(true);
     expect(await order.holders()).toEqual({});
   });

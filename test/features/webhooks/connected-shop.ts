@@ -65,6 +65,7 @@ export class ConnectedShop {
       'remove',
       '--person',
       `email=${email}`,
+      '--alone',
       '--yes',
       '--json',
     );

@@ -992,14 +992,17 @@ class RemovePersonRequest(_Message):
     expected_customer_ids: Sequence[str]
     expected_identifiers: int
     email: str
-    def __init__(self, *, customer_id: str | None = ..., expected_customer_ids: Sequence[str] | None = ..., expected_identifiers: int | None = ..., email: str | None = ...) -> None: ...
+    alone: bool
+    def __init__(self, *, customer_id: str | None = ..., expected_customer_ids: Sequence[str] | None = ..., expected_identifiers: int | None = ..., email: str | None = ..., alone: bool | None = ...) -> None: ...
 
 class RemovePersonResponse(_Message):
     customer_ids: Sequence[str]
     other_ids: Sequence[str]
     removed_streams: int
     removed_values: int
-    def __init__(self, *, customer_ids: Sequence[str] | None = ..., other_ids: Sequence[str] | None = ..., removed_streams: int | None = ..., removed_values: int | None = ...) -> None: ...
+    left_out: Sequence[str]
+    search_failure: str
+    def __init__(self, *, customer_ids: Sequence[str] | None = ..., other_ids: Sequence[str] | None = ..., removed_streams: int | None = ..., removed_values: int | None = ..., left_out: Sequence[str] | None = ..., search_failure: str | None = ...) -> None: ...
 
 class DefineSegmentRequest(_Message):
     name: str

@@ -215,7 +215,12 @@ export class PeopleWorkload {
       const expectedIdentifiers = customers.flatMap(({ identifiers }) => identifiers).length;
       // A failed attempt may have removed the customer, whose id then leads to the rest of its person.
       const id = expectedCustomerIds.includes(customerId) ? customerId : personId;
-      await this.port.call('removePerson', { customerId: id, expectedCustomerIds, expectedIdentifiers });
+      await this.port.call('removePerson', {
+        customerId: id,
+        expectedCustomerIds,
+        expectedIdentifiers,
+        alone: true,
+      });
     };
     const expect = () => {
       if (isOfPerson) oracle.removePerson(target);

@@ -154,7 +154,7 @@ async function intervene(shop: TrackedShop, trials: readonly PeopleTrial[]): Pro
 async function erase({ node }: TrackedShop, trial: PeopleTrial): Promise<string[] | undefined> {
   const { truth, story, before, log } = trial;
   const remove = async (name: string) => {
-    const words = ['remove', '--person', name, '--yes', '--json'];
+    const words = ['remove', '--person', name, '--alone', '--yes', '--json'];
     const result = await runAt(node, words);
     log.push(`${words.join(' ')} -> ${result.exitCode} ${result.stdout.trim()}`);
     return result;
