@@ -24,7 +24,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     )
     .option(
       '--identify',
-      'find and link persons with any mapping; no address becomes an id, even from --customer-id',
+      'find and link persons in any file (default: in tables and records for the aggregate customer)',
     )
     .addOption(new Option('--dates <order>', 'how to read dates like 03/04/2025').choices(DATE_ORDERS))
     .addOption(new Option('--decimal <sign>', 'decimal sign, for amounts like 1,049').choices(DECIMAL_SIGNS))
@@ -104,7 +104,7 @@ Examples:
   $ ringfold import events.jsonl
   $ ringfold import shopify-orders.csv --dry-run
   $ ringfold import shopify-orders.csv --as-of 2026-01-31T18:00:00+01:00
-  $ ringfold import users.csv --mapping users.json --identify
+  $ ringfold import users.csv --mapping users.json
   $ ringfold import contacts.csv --traits plan,seats --as-of 2026-01-31
   $ ringfold import loans.csv --mapping my-columns.json --on-change correct
   $ ringfold import CDNOW_sample.txt

@@ -1,10 +1,13 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { run } from '../../support/command-line.js';
 import { startRealNode } from '../../support/real-node.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { ImportedFiles } from '../imported-files.js';
-import { storeUnmarked } from './earlier-version.js';
+import { storeUnder, storeUnmarked } from './earlier-version.js';
 
 const OPAQUE = /^cus_[0-9a-f]{32}$/;
 const [OLD, NEW, PHONE] = ['ria@example.com', 'r.sato@example.org', '+81355500123'];
@@ -284,12 +287,96 @@ it('does not bring back a customer with an address as its id that plain `remove`
   await expectOneCustomer({ email: OLD }, 1);
 });
 
-it.each([
-  [[], OLD],
-  [['--identify'], expect.stringMatching(OPAQUE)],
-])('--customer-id chooses a column of addresses, with the options %j', async (words, id) => {
-  await importAll([orders(order(1, OLD))], '--customer-id', 'Email', ...words);
-  expect(await person({ email: OLD })).toMatchObject({ ids: [id], placed: 1 });
+it.for([{ words: [] }, { words: ['--identify'] }])(
+  'an address does not become an id from --customer-id, with the options $words',
+  async ({ words }) => {
+    await importAll([orders(order(1, OLD))], '--customer-id', 'Email', ...words);
+    await expectOneCustomer({ email: OLD }, 1);
+  },
+);
+
+describe('with a mapping of your own', () => {
+  const total = { amountMinor: 1000, currency: 'EUR' };
+  const purpose = { purpose: { value: 'letter' } };
+  const REGISTERED = {
+    type: 'registered',
+    key: 'registered',
+    time: 'at',
+    data: { name: 'name', email: 'email' },
+  };
+  const CONSENT = { type: 'consent-given', key: 'consent', time: 'at', data: purpose };
+  const SALE = {
+    type: 'order-placed',
+    key: 'order-{name}',
+    time: 'at',
+    data: { orderId: 'name', itemCount: { value: 1 }, total: { value: total } },
+  };
+  const users = (...rows: string[]) => ['id,name,email,at', ...rows.map((row) => `${row},2024-01-01`)];
+
+  async function mapping(...events: object[]): Promise<string[]> {
+    const path = join(await temporaryDirectory(), 'users.json');
+    await writeFile(path, JSON.stringify({ customerId: 'id', events }));
+    return ['--mapping', path];
+  }
+
+  it('a user gets the order that names her address', async () => {
+    await importAll([users(`u-1,Ria Sato,${OLD}`)], ...(await mapping(REGISTERED)));
+    await files.client.report({
+      source: 'shop',
+      asOf: new Date(),
+      email: OLD,
+      order: { id: 'A-1', currency: 'EUR', totalMinor: 1000 },
+    });
+    expect(await person({ email: OLD })).toMatchObject({ ids: ['u-1'], placed: 1 });
+  });
+
+  it("a user's opt-out reaches the guest with her address", async () => {
+    await importAll([users(`${OLD},Ria Sato,${OLD}`)], ...(await mapping(REGISTERED, CONSENT)));
+    const optOut = { type: 'consent-withdrawn', key: 'opt-out', data: purpose };
+    await files.import(users(`u-1,Ria Sato,${OLD}`), ...(await mapping(REGISTERED, optOut)));
+    const { ids, state } = await person({ email: OLD });
+    expect(ids).toEqual([expect.stringMatching(OPAQUE), 'u-1']);
+    expect(state.consents).toMatchObject({ letter: { withdrawnAtMs: expect.any(Number) } });
+  });
+
+  it.each([false, true])('users with one address keep their ids (it is an older id: %s)', async (isId) => {
+    if (isId) await files.client.append(OLD, { type: 'registered', data: { name: 'Ria Sato', email: OLD } });
+    const list = users(`u-1,Ria Sato,${OLD}`, `u-2,Ken Sato,${OLD}`);
+    expect(await importAll([list], ...(await mapping(REGISTERED)))).toContain('identifier-shared-identifier');
+    expect((await files.state('u-1')).profile.name).toBe('Ria Sato');
+    expect(await person('u-2')).toMatchObject({ ids: ['u-2'], state: { profile: { name: 'Ken Sato' } } });
+  });
+
+  it.each([
+    ['sales', [SALE]],
+    ['consents', [{ ...CONSENT, key: 'consent-{name}' }]],
+  ])('the %s of an earlier release are not stored again', async (_, events) => {
+    const words = await mapping(...events);
+    const ids = ['u-1', OLD, 'none@example.com'];
+    const rows = ids.map((id, at) => `${id},A-${at},`);
+    for (const [at, id] of ids.entries())
+      await storeUnder(files.client, id, users(rows[at]!).join('\n'), ...words);
+    expect(await files.import(users(...rows), ...words)).toMatchObject({ exitCode: 0, events: 0 });
+    expect(await files.customerIds()).toEqual(ids.toSorted());
+  });
+
+  it("an earlier release's undated row gives no consent to the address's next owner", async () => {
+    const list = users(`${OLD},Ria Sato,${OLD}`);
+    const words = await mapping({ ...REGISTERED, time: undefined }, { ...CONSENT, time: undefined });
+    await storeUnder(files.client, OLD, list.join('\n'), ...words);
+    await files.client.report({ source: 'crm', customerId: OLD, profile: { email: NEW } });
+    await files.client.report({ source: 'crm', customerId: 'u-2', profile: { email: OLD } });
+    expect(await files.import(list, ...words)).toMatchObject({ exitCode: 0, events: 0 });
+    const { ids, state } = await person({ email: OLD });
+    expect([ids, state.consents]).toEqual([['u-2'], {}]);
+  });
+
+  it('a user stays with the customer to whom an earlier release has given her row', async () => {
+    const [list, words] = [users(`u-1,Ria Sato,${OLD}`), await mapping(REGISTERED, CONSENT)];
+    await storeUnder(files.client, OLD, list.join('\n'), ...words);
+    expect(await files.import(list, ...words)).toMatchObject({ exitCode: 0, events: 0 });
+    expect(await files.customerIds()).toEqual([OLD]);
+  });
 });
 
 it('a dry run without a node keeps apart whom the import keeps apart', async () => {

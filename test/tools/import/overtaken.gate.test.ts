@@ -4,6 +4,7 @@ import { type Client, connect } from '../../../src/client/index.js';
 import { run } from '../../support/command-line.js';
 import { runAt, startRealNode } from '../../support/real-node.js';
 import { ImportedShop, shopifyOrder, table } from '../../support/shop-exports.js';
+import { storeUnmarked } from './earlier-version.js';
 
 const [ANA, BEN] = ['ana@example.com', 'ben@example.com'];
 const ORDERS = table([shopifyOrder(ANA, 2, 20), shopifyOrder(BEN, 3, 30)]);
@@ -11,7 +12,7 @@ let shop: ImportedShop;
 
 beforeEach(async () => {
   shop = new ImportedShop(await startRealNode({ partitions: 2 }));
-  await shop.import(table([shopifyOrder(ANA, 1, 10)]), '--customer-id', 'Email');
+  await storeUnmarked(shop.client, table([shopifyOrder(ANA, 1, 10)]).trimEnd());
 });
 afterEach(() => shop.close());
 
@@ -53,7 +54,7 @@ it.each([
 
 it("drops the events and values in another cluster's export", async () => {
   const other = new ImportedShop(await startRealNode({ partitions: 1 }));
-  await other.import(ORDERS, '--customer-id', 'Email');
+  await storeUnmarked(other.client, ORDERS.trimEnd());
   await other.client.values.put(ANA, 'points', 1);
   const { stdout } = await runAt(other.node, ['export']);
   await other.close();

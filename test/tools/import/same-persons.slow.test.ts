@@ -287,20 +287,12 @@ describe('--identify', () => {
   });
 });
 
-it.for([
-  { words: [], persons: ['Max Noor 40', 'Ola Pratt 70'] },
-  { words: ['--customer-id=Email', '--identify'], persons: ['Max Noor 40', 'Ola Pratt 70'] },
-  { words: ['--customer-id=Email'], persons: ['Ola Pratt 110'] },
-])(
-  'warns only if a placeholder becomes a customer id, with the options $words',
-  async ({ words, persons }) => {
+it.for([{ words: [] }, { words: ['--customer-id=Email'] }])(
+  'keeps people with a placeholder apart, with the options $words',
+  async ({ words }) => {
     const rows = [order(40, 'X', 'Max Noor', ''), order(70, 'X', 'Ola Pratt', '')];
     const lines = [ORDERS, ...rows.map((one) => one.replace('X~@', 'none@'))].map(newTrial());
-    const found = await personsFrom(async () => {
-      const { printed } = await imported(lines, ...words);
-      expect(printed.includes('placeholder-address')).toBe(persons.length === 1);
-    });
-    expect(found).toEqual(persons);
+    expect(await personsFrom(() => imported(lines, ...words))).toEqual(['Max Noor 40', 'Ola Pratt 70']);
   },
 );
 

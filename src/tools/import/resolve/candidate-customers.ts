@@ -23,8 +23,6 @@ export interface Evidence {
   /** Other customers that have the same customer number as `own`. */
   readonly duplicates: readonly KnownCustomer[];
   readonly byEmail: readonly KnownCustomer[];
-  /** The customer who has the email address as an identifier, if none has it as its id. */
-  readonly addressHolder?: KnownCustomer;
   readonly byPhone: readonly KnownCustomer[];
 }
 

@@ -20,9 +20,17 @@ import {
   removedAtMs,
 } from './identity-calls.js';
 import { refusedIdentifier } from './identity-remarks.js';
-import { hasRecord, type KnownCustomer, vendorNumbersIn } from './known-customer.js';
+import { hasRecord, type KnownCustomer, vendorNumbersIn, wasImportedTo } from './known-customer.js';
 import { idFromNumber } from './number-match.js';
-import { isGuestId, mainAppendOf, type PersonRecord, PHONE_ID, personOf, timeOf } from './person-record.js';
+import {
+  isGuestId,
+  isListRow,
+  mainAppendOf,
+  type PersonRecord,
+  PHONE_ID,
+  personOf,
+  timeOf,
+} from './person-record.js';
 
 const REMEMBERED_MAX = 200_000;
 
@@ -67,7 +75,6 @@ interface Holders {
 interface Options {
   readonly source: string;
   readonly asOf?: Date;
-  readonly identify?: boolean;
   readonly onRemoved?: OnRemoved;
 }
 
@@ -194,6 +201,8 @@ export class IdentifierLookup {
     const { appends, person, ownId } = holders;
     const answer = await this.#identities.askAt(person.email, timeOf(holders, this.#options.asOf));
     const byEmail = holderIdOf(answer);
+    if (ownId !== byEmail && (await this.#staysWithFormerOwner(holders)))
+      return { ...holders, byEmail: '', person: { ...person, email: '' } };
     const isNamedByAddress = isIdOfAddress(appends[0]!.customerId, person.email) && person.number === '';
     return {
       ...holders,
@@ -203,6 +212,18 @@ export class IdentifierLookup {
       ownId: isIdOfAddress(ownId, person.email) && ownId !== byEmail ? '' : ownId,
       removedAtMs: isNamedByAddress ? removedAtMs(answer) : holders.removedAtMs,
     };
+  }
+
+  /**
+   * Whether the record is already stored under its address as the id. Without a date it would go to the address's next
+   * owner, who would get a stranger's consent.
+   */
+  async #staysWithFormerOwner(holders: Holders): Promise<boolean> {
+    const { person, ownId } = holders;
+    const isDatedRow = isListRow(holders) && this.#options.asOf !== undefined;
+    if (!person.isIdChosen || isDatedRow || !isIdOfAddress(ownId, person.email)) return false;
+    const own = (await readCustomers(this.#streams, [ownId], person.vendor)).get(ownId);
+    return own !== undefined && wasImportedTo(own, holders);
   }
 
   /**
@@ -273,11 +294,11 @@ export class IdentifierLookup {
   }
 
   /**
-   * Whether the id is an email address or a phone number, which no new customer may have as its id. An id from the
-   * column of `--customer-id` stays as it is, unless the import also has `--identify`.
+   * Whether the id is an email address or a phone number, which no new customer may have as its id. In a column
+   * that the user has chosen, a text like `0042` is no phone number.
    */
   #isAddress(customerId: string, { isIdChosen, number, writtenPhone }: Person): boolean {
-    if (isIdChosen) return this.#options.identify === true && isEmail(customerId);
+    if (isIdChosen) return isEmail(customerId);
     return (
       isEmail(customerId) ||
       (customerId !== number && (PHONE_ID.test(customerId) || customerId === writtenPhone))

@@ -3,10 +3,11 @@ import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
 import { REDACTED } from '../../../core/redaction.js';
 import { isIdOwnAddress } from '../../../core/shop/address-periods.js';
 import { isSameName, wordsOf } from '../../../core/shop/person-names.js';
-import { fieldOf, isAboutProfile } from '../../../core/shop/profile/lists/list-history.js';
+import { fieldOf, isAboutProfile, ListHistory } from '../../../core/shop/profile/lists/list-history.js';
 import { hasStandIn } from '../../../core/shop/provisional-link-evidence.js';
 import { holderNumberIn } from '../../../core/shop/vendor-customer-numbers.js';
 import type { Person } from '../../../sources/person.js';
+import { storedEventOf } from '../compare/lists/list-events.js';
 import type { StoredStream } from '../compare/stored-streams.js';
 import { isListRow, mainAppendOf, type PersonRecord } from './person-record.js';
 import { mayBeSamePhone } from './phone-numbers.js';
@@ -138,6 +139,15 @@ export function hasRecord(customer: KnownCustomer, record: PersonRecord): boolea
   return customer.names.length === 0 || customer.events.some(isNameless);
 }
 
+/** Like `hasRecord`, but a row must also be from the same list. A user's own mapping has the name only in its event. */
+export function wasImportedTo(customer: KnownCustomer, record: PersonRecord): boolean {
+  const { row, events } = mainAppendOf(record);
+  if (row === undefined) return hasRecord(customer, record);
+  const [name = record.person.name] = texts(events.filter(isAboutProfile).map((one) => fieldOf(one, 'name')));
+  const isOnList = new ListHistory(customer.events.map(storedEventOf), row).own.length > 0;
+  return isOnList && mayHaveName(customer, { name });
+}
+
 /** Whether the customer has had this name. `W. Claes` and `Claes, Wim` are both Wim Claes. */
 export function hasName({ names }: Pick<KnownCustomer, 'names'>, { name }: Pick<Person, 'name'>): boolean {
   return names.some((other) => isSameName(name, other));
@@ -150,7 +160,7 @@ export function hasFullName({ names }: KnownCustomer, person: Person): boolean {
 }
 
 /** Like `hasName`, but also true if either name is missing. */
-export function mayHaveName(customer: KnownCustomer, person: Person): boolean {
+export function mayHaveName(customer: KnownCustomer, person: Pick<Person, 'name'>): boolean {
   return person.name === '' || customer.names.length === 0 || hasName(customer, person);
 }
 

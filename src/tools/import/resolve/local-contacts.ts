@@ -1,7 +1,7 @@
 import type { NumberedAppend } from '../imported-append.js';
 import { forAccount } from './contact-appends.js';
-import type { Candidates } from './id-scheme.js';
 import { provesNumber } from './number-match.js';
+import type { Candidates } from './opaque-ids.js';
 
 /**
  * Rewrites the sales whose local number has found a listed buyer with another email address. The sale's address may be

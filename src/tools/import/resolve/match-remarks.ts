@@ -23,14 +23,6 @@ export const PERHAPS_ONE: Remark = {
     'If they are one person, join them with `ringfold link`.',
 };
 
-export const STORED_TWICE: Remark = {
-  code: 'stored-twice',
-  text: (count) =>
-    `The customer of ${counted(count, 'record')} seems to be stored twice: another one has the same order. ` +
-    'To link them into one person, import the file with --identify. To make them ' +
-    'one customer, remove either and import its files with --on-removed restore.',
-};
-
 export const SHARED_ID: Remark = {
   code: 'shared-id',
   text: (count) =>
@@ -43,13 +35,6 @@ export const ADDRESS_TAKEN_OVER: Remark = {
   text: (count) =>
     `${counted(count, 'record')} kept apart from a customer with another name who had the same email address at ` +
     'another time. If the two are one person, join them with `ringfold link`.',
-};
-
-export const PLACEHOLDER: Remark = {
-  code: 'placeholder-address',
-  text: (count) =>
-    `${counted(count, 'record')} stored under a placeholder for an email address, which different people may share. ` +
-    'To keep them apart, import with --identify.',
 };
 
 export const SEVERAL_PEOPLE: Remark = {

@@ -18,9 +18,9 @@ import type { StoredStreams } from '../compare/stored-streams.js';
 import { unlessRefused } from '../import-store.js';
 import type { Remarks } from '../report/remarks.js';
 import { customersIn, readCustomers } from './candidate-customers.js';
-import type { Candidates } from './id-scheme.js';
 import { holderIdOf, type Identities } from './identity-calls.js';
 import { hasName, type KnownCustomer, mayHaveName } from './known-customer.js';
+import type { Candidates } from './opaque-ids.js';
 import { hasOrder } from './order-match.js';
 import { occurrenceOf, orderOf, type PersonRecord } from './person-record.js';
 

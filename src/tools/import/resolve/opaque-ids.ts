@@ -15,7 +15,6 @@ import {
   type ResolvedRecord,
 } from './candidate-customers.js';
 import { emailAppends, forContact, omitsEmail, phoneAppends } from './contact-appends.js';
-import type { Candidates, IdScheme, Outcome } from './id-scheme.js';
 import type { IdentifierLookup, LookedUpRecord } from './identifier-lookup.js';
 import { type Answer, holderIdOf, type Identities, isUsable, removedAtMs } from './identity-calls.js';
 import { ADDRESS_PASSED_ON, LINKED, refusedIdentifier } from './identity-remarks.js';
@@ -40,6 +39,22 @@ interface Parts {
 
 type Resolved = ResolvedRecord<LookedUpRecord>;
 
+/** The records of a window in file order, and the evidence for each at the same index. */
+export interface Candidates {
+  readonly records: readonly LookedUpRecord[];
+  readonly evidence: readonly Evidence[];
+}
+
+/** The appends of a record with their final customer id. */
+export interface AssignedRecord {
+  readonly appends: readonly NumberedAppend[];
+  /** Set if `identify` has accepted the record, so that it needs no further check for a removed person. */
+  readonly clearance?: Clearance;
+}
+
+/** A record is either assigned to a customer, or dropped because its person was removed, or a bad line. */
+export type Outcome = AssignedRecord | 'suppressed' | RingfoldError;
+
 /** What the resolver has decided for a record. */
 interface Choice {
   readonly record: LookedUpRecord;
@@ -58,9 +73,9 @@ type Identification =
   { readonly customerId: string; readonly clearance: Clearance } | 'suppressed' | RingfoldError;
 
 /**
- * Assigns customer ids for ready mappings, and with `--identify`. The node's `identify` finds the chosen customer or
- * creates it with an opaque id, claims the record's identifiers, and links customers. The resolver runs before that
- * call, so it knows a new customer under a provisional id, such as its email address.
+ * Assigns customer ids. The node's `identify` finds the chosen customer or creates it, claims the record's identifiers,
+ * and links customers. A new guest gets an opaque id. The resolver runs before that call, so it knows such a guest under
+ * a provisional id, such as its email address.
  *
  * The resolver comes first because a file has evidence that no identifier carries: a stored order, a name, or a phone
  * number without its country code. All of a record's events go to one customer, and an order goes to the customer who
@@ -69,7 +84,7 @@ type Identification =
  * A stored customer is adopted only when a file names it. A pass over the whole store would make a small import slow,
  * and would decide who owns a shared address without any evidence.
  */
-export class OpaqueIds implements IdScheme<LookedUpRecord> {
+export class OpaqueIds {
   readonly #parts: Parts;
   /** Maps a provisional id to the real one, which is empty until the node has answered. */
   readonly #realIds = lruCache<string>(REMEMBERED_MAX);
@@ -91,12 +106,8 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     this.#parts = parts;
   }
 
-  /** The lines of a Ringfold export keep their customer ids. */
-  appliesTo({ stored }: NumberedAppend): boolean {
-    return stored === undefined;
-  }
-
-  async lookUp(window: readonly NumberedAppend[][]): Promise<Candidates<LookedUpRecord>> {
+  /** Finds the stored customers that each record may belong to. It stores nothing. */
+  async lookUp(window: readonly NumberedAppend[][]): Promise<Candidates> {
     const { identifiers, finder, identities } = this.#parts;
     // The first answer is cached, so ask before this import creates identifiers of its own.
     await identities.existed();
@@ -108,6 +119,11 @@ export class OpaqueIds implements IdScheme<LookedUpRecord> {
     return { records, evidence };
   }
 
+  /**
+   * Claims identifiers for the chosen customers, and returns an outcome for each accepted record. The list ends early
+   * if the node refuses a record and that stops the import.
+   * @param all includes the rejected records, because an accepted one may have joined a customer that they introduced
+   */
   async assign(accepted: readonly Resolved[], all: readonly Resolved[]): Promise<Outcome[]> {
     for (const { record, resolution } of all)
       if (resolution.isNew && resolution.customerId !== idOf(record))

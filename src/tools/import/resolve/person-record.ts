@@ -40,11 +40,6 @@ export const PHONE_ID = /^[+(0][\d ()./-]+$/;
 /** The form of the ids that `identify` makes for known customers. */
 const OPAQUE_ID = /^cus_[0-9a-f]{32}$/;
 
-/** Whether the node's `identify` finds or creates the record's customer. That is always so for a ready mapping. */
-export function isIdentified(person: Person | undefined, { identify }: { identify?: boolean }): boolean {
-  return identify === true || person?.vendor !== undefined;
-}
-
 export function idOf({ appends }: PersonRecord): string {
   return appends[0]!.customerId;
 }

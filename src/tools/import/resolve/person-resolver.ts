@@ -1,5 +1,4 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { isEmail, isJunkEmail } from '../../../core/shop/email-address.js';
 import { fieldOf, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import { isCopyOfLine, isPlacedByLedger } from '../../../core/shop/sales/match-imported-order.js';
 import { isFiledWithOthers } from '../../../core/shop/vendor-customer-numbers.js';
@@ -20,16 +19,15 @@ import {
   hasRecord,
   type KnownCustomer,
   mayHaveName,
+  wasImportedTo,
 } from './known-customer.js';
 import {
   ADDRESS_TAKEN_OVER,
   JOINED,
   ONLY_NUMBER_SHARED,
   PERHAPS_ONE,
-  PLACEHOLDER,
   SEVERAL_PEOPLE,
   SHARED_ID,
-  STORED_TWICE,
   STORED_UNDER_CONTACT,
 } from './match-remarks.js';
 import { idFromNumber, isLocalMatch, provesNumber, sharesOnlyNumber } from './number-match.js';
@@ -37,7 +35,6 @@ import { hasLostOrder, hasOrder, namesOtherBuyer, orderKeyOf } from './order-mat
 import {
   idOf,
   isAccountRow,
-  isIdentified,
   isListRow,
   orderOf,
   type PersonRecord,
@@ -62,7 +59,6 @@ interface Conflict {
 type Decision = Resolution | Conflict;
 
 export interface ResolverOptions {
-  readonly identify?: boolean;
   readonly asOf?: Date;
   readonly onChange?: OnChange;
   readonly onRemoved?: OnRemoved;
@@ -119,9 +115,7 @@ export class PersonResolver {
   #accept(record: PersonRecord, evidence: Evidence, chosen: Resolution): Resolution {
     const { person, appends } = record;
     const { customerId } = chosen;
-    const stored = [...customersIn(evidence), evidence.addressHolder].find(
-      (one) => one?.customerId === customerId,
-    );
+    const stored = customersIn(evidence).find((one) => one.customerId === customerId);
     const known = this.#file.withId(customerId, stored);
     if (known !== undefined && sharesOnlyNumber(known, record))
       this.#remarks.add(ONLY_NUMBER_SHARED, { lineNumber: appends[0]!.lineNumber, customerId });
@@ -185,22 +179,14 @@ export class PersonResolver {
     const isMixed = stored !== undefined && mayBeSeveralPeople(stored, record.person);
     if (isMixed) this.#remarks.add(SEVERAL_PEOPLE, where);
     const resolution = isMixed ? { ...chosen, isMixed } : chosen;
-    const keepsFileId = record.person.isIdChosen && this.#options.identify !== true;
-    if (keepsFileId && isEmail(customerId) && isJunkEmail(customerId)) this.#remarks.add(PLACEHOLDER, where);
     if (isAddressOfOther) this.#remarks.add(ADDRESS_TAKEN_OVER, where);
     else if (customerId !== idOf(record) && !isNew) this.#remarks.add(JOINED, where);
     if (customerId !== idOf(record) || own === 'removed') return resolution;
     const known = own ?? earlier;
     if (known !== undefined && isOtherAccount(known, record)) this.#remarks.add(SHARED_ID, where);
     if (own === undefined) return { ...resolution, isNew: true };
-    const duplicates = this.#duplicatesOf(record, own, evidence);
-    if (isIdentified(record.person, this.#options))
-      return {
-        ...resolution,
-        duplicateIds: [...duplicateIds, ...duplicates.map((duplicate) => duplicate.customerId)],
-      };
-    if (duplicates.some((duplicate) => !areMerged(own, duplicate))) this.#remarks.add(STORED_TWICE, where);
-    return resolution;
+    const duplicates = this.#duplicatesOf(record, own, evidence).map((duplicate) => duplicate.customerId);
+    return { ...resolution, duplicateIds: [...duplicateIds, ...duplicates] };
   }
 
   /** Returns other stored customers that are the same person as `own`. Earlier releases could store a person twice. */
@@ -254,8 +240,7 @@ export class PersonResolver {
     const isProven = this.#provesOrder(holder, record);
     if (own !== undefined || decided !== undefined) {
       if (this.#isLeftToLedger(holder, order)) return undefined;
-      if (!isIdentified(person, this.#options) || !isProven)
-        return bothExist(conflict, decided ?? customerId, holder);
+      if (!isProven) return bothExist(conflict, decided ?? customerId, holder);
       return { ...atHolder, duplicateIds: [decided ?? customerId] };
     }
     if (!isProven) {
@@ -288,9 +273,7 @@ export class PersonResolver {
     const { email } = this.#file.withId(holder.customerId, holder)!;
     if (!holder.hasEmail && holder.numbers.length === 0 && email !== '' && email !== person.email)
       return false;
-    const isNewAddress = [idOf(record), holder.customerId].every((id) =>
-      isIdentified(person, this.#options) ? standsForAddress(id) : id.includes('@'),
-    );
+    const isNewAddress = [idOf(record), holder.customerId].every(standsForAddress);
     return mayHaveName(holder, person) && (!person.isIdChosen || isNewAddress);
   }
 
@@ -299,11 +282,10 @@ export class PersonResolver {
    * instead, unless the ledger has only matched the line to another source's order.
    */
   #isLeftToLedger(holder: KnownCustomer, order: NumberedAppend): boolean {
-    const mayLink = isIdentified(order.person, this.#options);
     return hasOrder(
       holder,
       order,
-      (stored, line) => isPlacedByLedger(stored, line) && !(mayLink && stored.type === 'order-placed'),
+      (stored, line) => isPlacedByLedger(stored, line) && stored.type !== 'order-placed',
     );
   }
 
@@ -407,14 +389,14 @@ export class PersonResolver {
    * Prefers the one customer whose profile has this email address. The customer that claimed it may have changed it
    * since.
    */
-  #ownerOfEmail(record: PersonRecord, { byEmail, addressHolder }: Evidence): Decision | undefined {
-    const isAnyId =
-      !record.person.isIdChosen || (isIdentified(record.person, this.#options) && idOf(record).includes('@'));
-    const fits = ({ customerId, mergedInto }: KnownCustomer) =>
-      mergedInto === undefined && (isAnyId || customerId.includes('@'));
+  #ownerOfEmail(record: PersonRecord, { byEmail }: Evidence): Decision | undefined {
+    const isAnyId = !record.person.isIdChosen || idOf(record).includes('@');
+    // Users may share an address, so one from the user's own table keeps its id, and is linked to a guest later.
+    const mayJoin = (one: KnownCustomer) =>
+      one.customerId.includes('@') && (record.person.vendor !== undefined || wasImportedTo(one, record));
+    const fits = (one: KnownCustomer) => one.mergedInto === undefined && (isAnyId || mayJoin(one));
     const ids = byEmail.filter(fits).map(({ customerId }) => customerId);
     if (ids.length === 1) return { customerId: ids[0]! };
-    if (addressHolder !== undefined && fits(addressHolder)) return { customerId: addressHolder.customerId };
     if (ids.length === 0) return undefined;
     const reason =
       `its email address is that of several customers: ${ids.join(', ')}. If they are one person, join them with ` +

@@ -8,8 +8,8 @@
  * 4. Assign the final customer ids, and claim identifiers.
  * 5. Send the appends to the next stage, unless their person was removed (`Suppressions`).
  *
- * An `IdScheme` performs steps 2 and 4: `OpaqueIds` for ready mappings and with `--identify`, and otherwise `GivenIds`.
- * A line that keeps its customer id needs only step 5.
+ * `OpaqueIds` performs steps 2 and 4. They apply to the mapped records of `customer`, and with `--identify` also to other
+ * aggregates and to events as JSON. Any other line keeps its customer id, and needs only step 5.
  *
  * Invariants:
  * - Steps 1 to 3 store nothing for a record's buyer. A record that they reject creates no customer and claims no identifier.
@@ -35,19 +35,16 @@ import type { PeopleChecks } from '../write/guarded-writes.js';
 import type { OptOuts } from '../write/opt-outs.js';
 import { EvidenceFinder, type ResolvedRecord } from './candidate-customers.js';
 import { forAccount } from './contact-appends.js';
-import { AddressClaims } from './email-claims.js';
 import { ExportedIdentities } from './exported-identities.js';
-import { GivenIds } from './given-ids.js';
 import { remarkOnGoneOrder } from './gone-orders.js';
-import type { AssignedRecord, Candidates, IdScheme, Outcome } from './id-scheme.js';
-import { IdentifierLookup } from './identifier-lookup.js';
+import { IdentifierLookup, type LookedUpRecord } from './identifier-lookup.js';
 import { Identities } from './identity-calls.js';
 import { withLocalContacts } from './local-contacts.js';
 import { replaceLocalIds } from './local-ids.js';
 import { MisreadContacts } from './misread-contacts.js';
 import { NeededRights } from './needed-rights.js';
-import { OpaqueIds } from './opaque-ids.js';
-import { isAfter, isIdentified, type PersonRecord } from './person-record.js';
+import { type AssignedRecord, type Candidates, OpaqueIds, type Outcome } from './opaque-ids.js';
+import { isAfter, type PersonRecord } from './person-record.js';
 import { PersonResolver, type ResolverOptions } from './person-resolver.js';
 import { RecordWindow } from './record-window.js';
 import type { ResolveResult } from './resolve-result.js';
@@ -72,12 +69,13 @@ interface Parts {
 interface Options extends ResolverOptions {
   readonly source: string;
   readonly dryRun?: boolean;
+  readonly identify?: boolean;
 }
 
 /** The result of step 3 for a window. */
 interface Choices {
   /** The records for which the resolver has chosen a customer. Some of them may be rejected nevertheless. */
-  readonly resolved: readonly ResolvedRecord[];
+  readonly resolved: readonly ResolvedRecord<LookedUpRecord>[];
   readonly rejected: ReadonlyMap<PersonRecord, 'suppressed' | RingfoldError>;
 }
 
@@ -93,7 +91,6 @@ export class ResolveStage implements ImportTarget {
    */
   readonly #unchecked = new RecordWindow();
   readonly #opaqueIds: OpaqueIds;
-  readonly #givenIds: GivenIds;
   readonly #resolver: PersonResolver;
   readonly #payers: StripePayers;
   readonly #streams: StoredStreams;
@@ -115,18 +112,15 @@ export class ResolveStage implements ImportTarget {
     this.#result = result;
     this.#badLines = badLines;
     this.#options = options;
-    const finder = new EvidenceFinder(client ?? store, callOptions, streams, remarks);
     this.#opaqueIds = new OpaqueIds({
       identities,
       identifiers: new IdentifierLookup(identities, streams, remarks, options),
-      finder,
+      finder: new EvidenceFinder(client ?? store, callOptions, streams, remarks),
       remarks,
       onRemoved,
       asOf,
       keepsGoing: badLines.keepsGoing,
     });
-    const addresses = new AddressClaims(identities, streams, remarks, asOf !== undefined);
-    this.#givenIds = new GivenIds(finder, addresses);
     this.#resolver = new PersonResolver(remarks, identities, options);
     this.#payers = new StripePayers(remarks);
     this.#streams = streams;
@@ -142,17 +136,14 @@ export class ResolveStage implements ImportTarget {
   }
 
   add(append: NumberedAppend): Promise<void> | undefined {
-    const needsCustomer = this.#idsFor(append).appliesTo(append);
+    // The lines of a Ringfold export always keep their customer ids.
+    const needsCustomer =
+      append.stored === undefined && (append.person !== undefined || this.#options.identify === true);
     const asking = this.#rights?.check(needsCustomer || append.row !== undefined || isSale(append));
     if (asking !== undefined) return asking.then(() => this.add(append));
     this.#optOuts?.see(append);
     if (!needsCustomer) return this.#sendUnlessRemoved(append);
     return this.#window.add(append) ? undefined : this.#flush('if-full').then(() => this.add(append));
-  }
-
-  /** A file has one mapping, so all its records get the same scheme. */
-  #idsFor({ person }: NumberedAppend): IdScheme {
-    return isIdentified(person, this.#options) ? this.#opaqueIds : this.#givenIds;
   }
 
   settle(): Promise<void> {
@@ -175,10 +166,9 @@ export class ResolveStage implements ImportTarget {
     if (when === 'if-full' && !this.#window.isFull) return;
     const window = this.#window.take().filter((appends) => !this.#isAfterStop(appends));
     if (window.length === 0) return;
-    const ids = this.#idsFor(window[0]![0]!);
-    const candidates = await this.#lookUp(ids, window);
+    const candidates = await this.#lookUp(window);
     const choices = await this.#choose(candidates);
-    const assigned = await this.#assign(ids, candidates.records, choices);
+    const assigned = await this.#assign(candidates.records, choices);
     await this.#send(assigned);
   }
 
@@ -204,22 +194,22 @@ export class ResolveStage implements ImportTarget {
   }
 
   /** Step 2. Finds the candidates for each record in the store. */
-  async #lookUp(ids: IdScheme, window: readonly NumberedAppend[][]): Promise<Candidates> {
+  async #lookUp(window: readonly NumberedAppend[][]): Promise<Candidates> {
     await this.#globalIds.applyTo(window);
     // Wait for the writes in flight. A lookup could otherwise find half of a record, and results would vary.
     await this.#next.settle();
     await replaceLocalIds(window, this.#streams);
-    const candidates = await ids.lookUp(window);
+    const candidates = await this.#opaqueIds.lookUp(window);
     // A corrected address may belong to another record of the window.
     const isMended = await this.#contacts?.mend(candidates);
     const rewritten = withLocalContacts(window, candidates);
-    return isMended || rewritten !== window ? await ids.lookUp(rewritten) : candidates;
+    return isMended || rewritten !== window ? await this.#opaqueIds.lookUp(rewritten) : candidates;
   }
 
   /** Step 3. Rejects a record if no customer fits, or if only a removed person's address leads to one. */
   async #choose({ records, evidence }: Candidates): Promise<Choices> {
     const resolutions = await this.#resolver.resolve(records, evidence);
-    const resolved: ResolvedRecord[] = [];
+    const resolved: ResolvedRecord<LookedUpRecord>[] = [];
     const rejected = new Map<PersonRecord, 'suppressed' | RingfoldError>();
     for (const [at, record] of records.entries()) {
       const resolution = resolutions[at]!;
@@ -234,14 +224,13 @@ export class ResolveStage implements ImportTarget {
 
   /** Step 4. Returns the records to send, and reports the others in file order. */
   async #assign(
-    ids: IdScheme,
     records: readonly PersonRecord[],
     { resolved, rejected }: Choices,
   ): Promise<AssignedRecord[]> {
     const wanted = new Set(this.#upToStop(records, rejected));
     const accepted = resolved.filter(({ record }) => wanted.has(record) && !rejected.has(record));
     const outcomes = new Map<PersonRecord, Outcome>(rejected);
-    for (const [at, outcome] of (await ids.assign(accepted, resolved)).entries())
+    for (const [at, outcome] of (await this.#opaqueIds.assign(accepted, resolved)).entries())
       outcomes.set(accepted[at]!.record, outcome);
 
     const assigned: AssignedRecord[] = [];

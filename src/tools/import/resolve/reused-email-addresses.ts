@@ -28,11 +28,11 @@ export function isOtherAccount(customer: KnownCustomer, record: PersonRecord): b
 /** Returns the record's customer if its address leads to somebody else, who had the address at another time. */
 export function successorOf(
   record: PersonRecord,
-  { own, addressHolder, byEmail, byNumber }: Evidence,
+  { own, byEmail, byNumber }: Evidence,
   addresses: ReadonlyMap<string, string>,
 ): Resolution | undefined {
   const { person } = record;
-  const holder = own ?? addressHolder ?? byEmail[0];
+  const holder = own ?? byEmail[0];
   if (holder === undefined || holder === 'removed' || person.email === '' || person.isIdChosen)
     return undefined;
   const isOther = isOtherAccount(holder, record);

@@ -255,9 +255,9 @@ export function precedesRemoval(appends: readonly NumberedAppend[], removalAtMs:
 }
 
 function isMatchedByAddress({ record, evidence, resolution }: ResolvedRecord): boolean {
-  const { byEmail, addressHolder, byNumber } = evidence;
+  const { byEmail, byNumber } = evidence;
   if (byNumber?.customerId === resolution.customerId) return false;
-  const customer = [...byEmail, addressHolder].find((one) => one?.customerId === resolution.customerId);
+  const customer = byEmail.find((one) => one.customerId === resolution.customerId);
   return customer !== undefined && !hasRecord(customer, record);
 }
 
