@@ -12,8 +12,11 @@ interface Digits {
   fraction: string;
 }
 
-/** Thousands separators other than the point and the comma. */
-const GROUPING = /[\s'’_]/g;
+/** Digits in groups of three, or of two as in India, with a separator other than the point and the comma. */
+const SPACED_GROUPS = /(?<![\d.,])[1-9]\d{0,2}(?:[ '’_]\d{2,3})*[ '’_]\d{3}(?!\d)/;
+/** The same characters before or after the number, as in `- 5` or `'5`. */
+const PADDING = /(?<![\d.,\s'’_])[ '’_]+|[ '’_]+(?![\d.,\s'’_])/g;
+const SEVERAL_NUMBERS = /\d[.,]?\s+\d/;
 /** A minus sign or a bracket may be outside the currency sign: `-$5.00`, `(5.00 €)`. */
 const CURRENCY_SIGNS =
   /(?<=^[-+(]?)(?:[A-Z]?\p{Currency_Symbol}|[A-Z]{2,3}\$?|kr\.?(?= )|kr|Fr\.?|zł|Kč)+\s*|\s*(?:\p{Currency_Symbol}|[A-Z]{3}|kr\.?|Fr\.?|zł|Kč)+(?=\)?$)/gu;
@@ -90,6 +93,8 @@ export function decimalSignOf(text: string): DecimalSign | undefined {
 function digitsOf(text: string, decimals: number, sign: DecimalSign | undefined): Digits {
   const plain = plainNumber(text);
   const parts = NUMBER.exec(plain);
+  if (parts === null && SEVERAL_NUMBERS.test(plain))
+    throw new AmountError('has several numbers, but must have one, like 1 049.00');
   if (parts === null) throw new AmountError('is no amount like 1,049.00 or 1.049,00');
   const [, before, number, exponent = '0', after] = parts as unknown as [string, string, string, ...string[]];
   const isNegative = before === '-' || before === '(' || after === '-';
@@ -135,9 +140,12 @@ function shifted({ isNegative, whole, fraction }: Digits, places: number): Digit
   return { isNegative, whole: digits.slice(0, places), fraction: digits.slice(places) + fraction };
 }
 
-/** Removes spreadsheet apostrophes, currency signs and spaces, and converts full-width digits. */
+/** Removes currency signs, padding and `SPACED_GROUPS`' separators, and converts full-width digits. */
 function plainNumber(text: string): string {
   if (text.length > AMOUNT_LENGTH_MAX) return '';
   const number = text.normalize('NFKC').replace('−', '-').trim().replace(CURRENCY_SIGNS, '');
-  return number.replace(GROUPING, '').replace(NO_CENTS, '');
+  return number
+    .replace(SPACED_GROUPS, (groups) => groups.replace(/\D/g, ''))
+    .replace(PADDING, '')
+    .replace(NO_CENTS, '');
 }

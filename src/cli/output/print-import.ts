@@ -15,7 +15,11 @@ import {
   summaryJson,
   summaryText,
 } from '../../tools/import/report/import-summary.js';
-import { reconciliationJson, reconciliationLines } from '../../tools/import/report/reconciliation.js';
+import {
+  hasMissedRecords,
+  reconciliationJson,
+  reconciliationLines,
+} from '../../tools/import/report/reconciliation.js';
 import { type InputSource, openInput } from '../../tools/input/input-source.js';
 import { readinessJson, readinessText } from '../../tools/terminal/builds.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
@@ -39,7 +43,10 @@ export async function importAndPrint(
   if (!keepsGoing(options) && badLines.first !== undefined)
     throw foreseenStopError(badLines.first, source.name);
   const unexpected = { skip: 0, restore: totals.suppressedEvents, none: totals.removedEvents };
-  const isIncomplete = totals.failed > 0 || unexpected[options.onRemoved ?? 'none'] > 0;
+  const isIncomplete =
+    totals.failed > 0 ||
+    hasMissedRecords(report.reconciliation) ||
+    unexpected[options.onRemoved ?? 'none'] > 0;
   return isIncomplete ? EXIT.failed : EXIT.ok;
 }
 

@@ -78,6 +78,8 @@ const NOT_IN_CUSTOMER_LISTS = [
   'Grand Total',
   'total_price',
   'Ticket ID',
+  'Ticket name',
+  'Deal Name',
   'Subscription ID',
   'Booking ID',
 ];

@@ -5,6 +5,9 @@ import { orderOf } from './read-shopify-order.js';
 import type { ReadyMapping } from './ready-mapping.js';
 import { orderEvents } from './shop-order.js';
 
+export const DRAFT = 'with a draft order';
+export const CHECKOUT = 'with an abandoned checkout';
+
 const DRAFT_STATUSES = ['open', 'invoicesent', 'completed'];
 const GLOBAL_ID = ['admin_graphql_api_id', 'Id'];
 
@@ -137,8 +140,8 @@ function reasonToLeaveOut(record: MappedRecord): string | undefined {
   if (record.text('isTest') === 'true') return 'with a test order';
   // Drafts and checkouts have the columns of an order, but no financial status.
   if (record.text('status') !== '') return undefined;
-  if (isDraft(record)) return 'with a draft order';
-  return isCheckout(record) ? 'with an abandoned checkout' : undefined;
+  if (isDraft(record)) return DRAFT;
+  return isCheckout(record) ? CHECKOUT : undefined;
 }
 
 /**

@@ -1,10 +1,10 @@
 import Big from 'big.js';
-import type { Money } from '../../core/shop/customer-events.js';
+import { type Money, ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
 import { CellError } from '../cells.js';
 import { parseDate } from '../dates.js';
-import type { MappedRecord } from '../mapped-record.js';
+import { type MappedRecord, sumOf } from '../mapped-record.js';
 import { roundedMoneyOf } from '../minor-units.js';
-import { sideField } from '../optional-fields.js';
+import { fieldLeftOut, sideField } from '../optional-fields.js';
 import { itemsOfRows, moneyIn, priceIn, quantityIn, type ShopItem } from './shop-order.js';
 
 /** PHP wrote these numbers, so they have a decimal point whatever the rest of the file has. */
@@ -13,6 +13,7 @@ const PLAIN_NUMBER = /^-?\d{1,12}(?:\.\d{1,20})?$/;
 const ENTRY_SEPARATOR = /;(?=(?:id|name|amount|product_id):)/;
 /** Matches the comma between two products in the Analytics report: `2× Notebook, 1× Pen`. */
 const PRODUCT_SEPARATOR = /, (?=\d+× )/;
+const ITEM_NUMBERS = ['quantity', 'itemPrice', 'itemTotal'];
 
 type Entry = Readonly<Record<string, unknown>>;
 
@@ -23,7 +24,32 @@ export function itemsOf(record: MappedRecord, currency: string): ShopItem[] {
     const items = form(record, currency);
     if (items.length > 0) return items;
   }
-  return itemsOfRows(record, 'quantity', currency);
+  return record.rows.flatMap(rowsOfLines).flatMap((row) => itemsOfRows(row, 'quantity', currency));
+}
+
+/** The sum of the order's quantities. Undefined if it has none, or one is unreadable. */
+export function quantityOf(record: MappedRecord): Big | undefined {
+  if (!record.cells('quantity')?.texts.some((text) => text.includes('\n')))
+    return quantityIn(record, 'quantity');
+  return sumOf(record.rows.flatMap(rowsOfLines).map((row) => quantityIn(row, 'quantity') ?? new Big(1)));
+}
+
+/** Splits a row whose cells have a line for each item. A cell with another number of lines fits no item, and is left out. */
+function rowsOfLines(row: MappedRecord): MappedRecord[] {
+  const count = Math.max(...ITEM_NUMBERS.map((name) => row.text(name).split(/\n+/).length));
+  if (count === 1 || count > ORDER_ITEMS_MAX) return [row];
+  let rows = Array.from({ length: count }, () => row);
+  for (const name of [...ITEM_NUMBERS, 'sku', 'itemName']) {
+    const cells = row.cells(name);
+    if (cells === undefined) continue;
+    const lines = cells.texts[0].split(/\n+/);
+    if (lines.length !== count)
+      row.remark(
+        fieldLeftOut('items', `column "${cells.column}" must have ${count} lines, one for each item`),
+      );
+    rows = rows.map((one, at) => one.withCells(name, () => (lines.length === count ? lines[at]! : '')));
+  }
+  return rows;
 }
 
 /** Refunds in a cell like `amount:10.00|reason:broken|date:2025-01-25 10:00:00`. */

@@ -7,16 +7,8 @@ import { plainWord } from '../labels-and-booleans.js';
 import type { MappedRecord } from '../mapped-record.js';
 import type { Remark } from '../remark.js';
 import type { ReadyMapping } from './ready-mapping.js';
-import {
-  moneyIn,
-  orderEvents,
-  quantityIn,
-  refundOf,
-  type ShopOrder,
-  totalOf,
-  unknownStatus,
-} from './shop-order.js';
-import { itemsOf, packedRefunds } from './woocommerce-items.js';
+import { moneyIn, orderEvents, refundOf, type ShopOrder, totalOf, unknownStatus } from './shop-order.js';
+import { itemsOf, packedRefunds, quantityOf } from './woocommerce-items.js';
 
 /** WooCommerce's statuses as its translations and common extensions write them. */
 const STATUS_WORDS = {
@@ -275,7 +267,7 @@ function orderOf(record: MappedRecord): ShopOrder {
     placedAt: record.date('date'),
     total,
     items: itemsOf(record, total.currency),
-    itemCount: quantityIn(record, 'quantity'),
+    itemCount: quantityOf(record),
     payment: isPaid ? { amount: total, at: paidAt } : undefined,
     refund,
     cancellation: status === 'cancelled' ? { at: undefined } : undefined,

@@ -141,7 +141,7 @@ describe('records in the answer of an API', () => {
   });
 
   it.each([
-    [[{ orders: [visit], customers: [visit] }], 'The list "customers" was not imported.'],
+    [[{ orders: [visit], customers: [visit] }], '1 record in another list, such as "customers"'],
     [[{ orders: [visit] }, { errors: 'Too many requests' }], 'line 2: it has no list "orders"'],
     [[{ orders: [] }], 'The file has no records.'],
   ])('are not missed in silence: %j', async (pages, message) => {

@@ -79,9 +79,7 @@ describe('JSON', () => {
   });
 
   it('with two such lists names the unread one', async () => {
-    expect((await readMapped({ added: [al], updated: [bo] })).printed).toContain(
-      '"updated" was not imported',
-    );
+    expect((await readMapped({ added: [al], updated: [bo] })).printed).toContain('such as "updated"');
   });
 
   it.each([

@@ -15,12 +15,17 @@ export class FileNotes {
   linesRead = 0;
   /** The field with which an API response announces more pages, such as `"has_more": true`. */
   nextPageMark: string | undefined;
-  /** Further lists of records in a JSON file, which are not read. */
-  otherLists: readonly string[] = [];
+  /** Records outside the table or list that is read. `place` says where the first is, as a phrase that follows "3 rows". */
+  unread: { readonly firstLine: number; readonly place: string; count: number } | undefined;
   /** The mapping's time zone. Set once it was applied to a time without a zone. */
   assumedZone: string | undefined;
   /** Remarks about values that the mapping had to guess or leave out. */
   readonly remarks = new Remarks();
   /** The first lines of a table, up to and including the column names. */
   header: string | undefined;
+
+  addUnread(lineNumber: number, place: string): void {
+    this.unread ??= { firstLine: lineNumber, place, count: 0 };
+    this.unread.count++;
+  }
 }

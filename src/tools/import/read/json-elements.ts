@@ -1,7 +1,8 @@
 import { BoundedLine, type Line } from '../../input/bounded-line.js';
-import { type Envelope, RECORD_FIELDS } from './json-envelope.js';
+import type { Envelope } from './json-envelope.js';
+import type { OtherLists } from './other-lists.js';
 
-/** Bounds a field name such as `"orders":` before an array. Fields that hold records have short names. */
+/** Bounds a field name such as `"orders":` before an array. A longer name is truncated. */
 const NAME_BYTES_MAX = 100;
 
 const [QUOTE, BACKSLASH, COMMA, NEWLINE, RETURN] = [0x22, 0x5c, 0x2c, 0x0a, 0x0d];
@@ -19,10 +20,11 @@ const BLANKS: ReadonlySet<number> = new Set([0x20, 0x09, NEWLINE, RETURN, 0x1e, 
 export class JsonElements implements AsyncIterable<Line[]> {
   /** The field with which the last API response in the file announces more pages, such as `"has_more": true`. */
   nextPageMark: string | undefined;
-  /** Lists of records other than the one that is read. */
-  readonly otherLists = new Set<string>();
   readonly #input: AsyncIterable<Uint8Array>;
   readonly #envelope: Envelope | undefined;
+  readonly #lists: OtherLists | undefined;
+  /** The name of the array whose elements are being split. */
+  #listName = '';
   #lineNumber = 1;
   #isAfterReturn = false;
   #depth = 0;
@@ -38,10 +40,16 @@ export class JsonElements implements AsyncIterable<Line[]> {
   #element: { lineNumber: number; isScalar: boolean } | undefined;
 
   /** @param envelope undefined if the records are not inside an object */
-  constructor(input: AsyncIterable<Uint8Array>, elementBytesMax: number, envelope: Envelope | undefined) {
+  constructor(
+    input: AsyncIterable<Uint8Array>,
+    elementBytesMax: number,
+    envelope: Envelope | undefined,
+    lists?: OtherLists,
+  ) {
     this.#input = input;
     this.#bytes = new BoundedLine(elementBytesMax);
     this.#envelope = envelope;
+    this.#lists = lists;
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Line[]> {
@@ -49,7 +57,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
     if (this.#element !== undefined) {
       const last: Line[] = [];
       this.#bytes.end(this.#element.lineNumber, this.#element.isScalar, last);
-      yield last;
+      yield last.filter((line) => this.#isRead(line));
     }
     if (this.#depth > 0) {
       const problem = 'the JSON does not end: the file seems to be incomplete';
@@ -85,8 +93,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
         this.#listlessLine = undefined;
       }
     }
-    if (this.#element !== undefined)
-      this.#bytes.add(chunk.subarray(start), this.#element.lineNumber, elements);
+    if (this.#element !== undefined) this.#addPart(chunk.subarray(start), false, elements);
     return elements;
   }
 
@@ -132,12 +139,11 @@ export class JsonElements implements AsyncIterable<Line[]> {
     } else if (byte === OPEN_OBJECT && this.#field() === 'next') {
       // HubSpot writes `"paging": { "next": { … } }`.
       this.nextPageMark = '"next"';
-    } else if (byte === OPEN_ARRAY && this.#depth === this.#envelope.depth + 1) {
-      const field = this.#field();
-      if (field === this.#envelope.field) {
-        this.#elementDepth = this.#depth;
+    } else if (byte === OPEN_ARRAY) {
+      this.#elementDepth = this.#depth;
+      this.#listName = this.#field();
+      if (this.#listName === this.#envelope.field && this.#depth === this.#envelope.depth + 1)
         this.#listlessLine = undefined;
-      } else if (RECORD_FIELDS.includes(field)) this.otherLists.add(field);
     }
   }
 
@@ -146,9 +152,21 @@ export class JsonElements implements AsyncIterable<Line[]> {
   }
 
   #endElement(lastPart: Uint8Array, elements: Line[]): void {
-    const { lineNumber } = this.#element!;
-    this.#bytes.add(lastPart, lineNumber, elements);
-    this.#bytes.end(lineNumber, true, elements);
+    this.#addPart(lastPart, true, elements);
     this.#element = undefined;
+  }
+
+  #addPart(part: Uint8Array, isLast: boolean, elements: Line[]): void {
+    const { lineNumber } = this.#element!;
+    const lines: Line[] = [];
+    this.#bytes.add(part, lineNumber, lines);
+    if (isLast) this.#bytes.end(lineNumber, true, lines);
+    if (lines[0] === undefined || !this.#isRead(lines[0])) return;
+    elements.push(lines[0]);
+    this.#listlessLine = undefined;
+  }
+
+  #isRead(line: Line): boolean {
+    return this.#lists?.reads(line, this.#listName, this.#elementDepth - 1) ?? true;
   }
 }

@@ -7,8 +7,8 @@ export interface Envelope {
   readonly field: string;
   /** The number of objects around the array. */
   readonly depth: number;
-  /** Other arrays that fit the mapping as well. */
-  readonly similarLists?: readonly string[];
+  /** The mapping's fields that its items have, normalised by `plainWord`. Undefined if its name has identified it. */
+  readonly words?: ReadonlySet<string>;
 }
 
 /** The alternative names of one field. */
@@ -21,6 +21,8 @@ export interface MappedFields {
   /** For each event, the fields in its type and key. A record has those of at least one event. */
   readonly identifying: readonly (readonly FieldNames[])[];
   readonly all: readonly string[];
+  /** Whether the mapping reads the dump of an event store. */
+  readonly isDump?: boolean;
 }
 
 /**
@@ -71,15 +73,12 @@ export function envelopeOf(beginning: string, fields: MappedFields): Envelope | 
   const named = listWithKnownName(beginning, fields.customer);
   const lists = fields.customer.length === 0 ? [] : listsWithCustomers(beginning, fields);
   const most = Math.max(...lists.map(({ words }) => words.size));
-  const best = lists.filter(({ words }) => words.size === most);
-  const chosen = lists.find(({ field }) => field === named?.field) ?? best[0];
-  if (chosen === undefined) return named ?? listOfPage(beginning, fields);
-  const similarLists = best.filter((list) => list !== chosen).map(({ field }) => field);
-  return { field: chosen.field, depth: chosen.depth, similarLists };
+  const chosen =
+    lists.find(({ field }) => field === named?.field) ?? lists.find(({ words }) => words.size === most);
+  return chosen ?? named ?? listOfPage(beginning, fields);
 }
 
 interface MappedList extends Envelope {
-  /** The mapping's fields that its items have, normalised by `plainWord`. */
   readonly words: Set<string>;
 }
 
@@ -155,8 +154,6 @@ function listOfPage(beginning: string, { customer, identifying }: MappedFields):
       if (depth === pageDepth + 2) items?.add(plainWord(name));
     }
   }
-  const hasAll = (words: ReadonlySet<string>, needed: readonly FieldNames[]) =>
-    needed.every((names) => names.some((name) => words.has(plainWord(name))));
   if (identifying.some((needed) => hasAll(ofPage, needed))) return undefined;
   const hasEvents = (words: ReadonlySet<string>) =>
     identifying.some((needed) => hasAll(words, [customer, ...needed]));
@@ -164,6 +161,10 @@ function listOfPage(beginning: string, { customer, identifying }: MappedFields):
   const isEmptyPage = ofItems.has('links') && ofItems.get('entries')?.size === 0;
   const list = [...ofItems].find(([name, words]) => hasEvents(words) || (isEmptyPage && name === 'entries'));
   return list && { field: list[0], depth: pageDepth };
+}
+
+export function hasAll(words: ReadonlySet<string>, needed: readonly FieldNames[]): boolean {
+  return needed.every((names) => names.some((name) => words.has(plainWord(name))));
 }
 
 function isInSingleRecord(path: readonly string[]): boolean {

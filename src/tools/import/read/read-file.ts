@@ -28,7 +28,8 @@ import { JsonElements } from './json-elements.js';
 import { envelopeOf, type MappedFields, unwrapped } from './json-envelope.js';
 import { jsonlParser } from './jsonl.js';
 import { allOf, lookAhead } from './look-ahead.js';
-import { type ReadLines, readLines } from './read-lines.js';
+import { OtherLists } from './other-lists.js';
+import { LeftOut, type ReadLines, readLines } from './read-lines.js';
 import { foreignJsonReason } from './unrecognised-json.js';
 import type { WorkbookOptions } from './workbook/read-workbook.js';
 
@@ -63,6 +64,9 @@ export async function* readFile(options: FileOptions, notes: FileNotes): AsyncGe
       `${fileName}: it is no xlsx workbook; leave out --format and --sheet`,
     );
   } else yield* readText({ ...options, input, named }, notes);
+  const { unread, linesRead } = notes;
+  if (unread !== undefined)
+    yield { items: [new LeftOut(unread.firstLine, unread.place, unread.count)], lineCount: linesRead };
 }
 
 async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator<ReadLines> {
@@ -78,7 +82,9 @@ async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator
   const envelope = envelopeOf(sample, fields);
   const format = options.format ?? (envelope === undefined ? guessFormat(fileName, sample) : 'json');
   const lines =
-    format === 'json' ? new JsonElements(all, LINE_BYTES_MAX, envelope) : new LineReader(all, LINE_BYTES_MAX);
+    format === 'json'
+      ? new JsonElements(all, LINE_BYTES_MAX, envelope, envelope && new OtherLists(envelope, fields, notes))
+      : new LineReader(all, LINE_BYTES_MAX);
   async function* recorded(): AsyncGenerator<Line[]> {
     for await (const some of lines) {
       notes.linesRead = some.at(-1)?.number ?? notes.linesRead;
@@ -86,9 +92,7 @@ async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator
         ? some.map((line) => unwrapped(line, fields.customer))
         : some;
     }
-    if (!(lines instanceof JsonElements)) return;
-    notes.nextPageMark = lines.nextPageMark;
-    notes.otherLists = [...new Set([...lines.otherLists, ...(envelope?.similarLists ?? [])])];
+    if (lines instanceof JsonElements) notes.nextPageMark = lines.nextPageMark;
   }
   yield* await linesOf(recorded(), format, options, notes);
 }
@@ -145,6 +149,7 @@ function mappedFieldsOf({ named, customerId }: FileOptions): MappedFields {
     customer: outermost([customerId ?? mapping.customerId].flat()),
     identifying: placeholders.map((names) => names.map((name) => outermost([name]))),
     all: outermost(needs.flat()),
+    isDump: mapping.revision !== undefined,
   };
 }
 

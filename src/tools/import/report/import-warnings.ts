@@ -27,7 +27,7 @@ export function warningsOf({
   isRemovalExpected,
 }: Imported): string[] {
   const { notes, times } = read;
-  const { otherSheets, assumedZone } = notes;
+  const { otherSheets, assumedZone, unread } = notes;
   const { backwards, backwardsCount, future, futureCount } = times;
   const { fates, removedCustomers, revivedCustomers } = written;
   const mended = compared.unsent.firstMended ?? fates.firstMended;
@@ -37,7 +37,8 @@ export function warningsOf({
     ...(tally?.sumWarnings() ?? []),
     tally?.rowsUsed === 0 && tally.leftOut.size > 0 && nothingUsed(tally, notes.mapping),
     tally?.rowsRead === 0 && 'The file has no records.',
-    ...notes.otherLists.map((name) => `The list "${name}" was not imported. Put it into a file of its own.`),
+    unread &&
+      `${counted(unread.count, 'record')} ${unread.place}, first in line ${unread.firstLine}, not imported. Import such records as a file of their own.`,
     ...remarks.map(remarkText),
     otherSheets.length > 0 &&
       `The workbook has ${counted(otherSheets.length, 'other sheet')}, not imported: ${shorten(`"${otherSheets.join('", "')}"`, 200)}.`,

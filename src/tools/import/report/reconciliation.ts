@@ -15,6 +15,8 @@ import { moneyText } from '../../../lib/numbers/money.js';
 import { counted, printable } from '../../../lib/text/printable.js';
 import { shorten } from '../../../lib/text/shorten.js';
 import { readyMappings } from '../../../sources/ready/index.js';
+import { CHECKOUT, DRAFT } from '../../../sources/ready/shopify-orders.js';
+import { NO_CUSTOMER } from '../../../sources/record-events.js';
 import type { FileNotes } from '../read/file-notes.js';
 import type { FileTally } from './file-tally.js';
 import { MONEY_KINDS, type MoneySums, type Sums } from './money-sums.js';
@@ -32,6 +34,16 @@ export interface Reconciliation {
   /** Undefined when the import ended before the file did. */
   readonly tally: FileTally | undefined;
   readonly remarks: readonly CountedRemark[];
+}
+
+/**
+ * Whether the import has missed records, as opposed to rows that its mapping is meant to leave out. A file that gives
+ * nothing because its rows are no orders or have no customer is not the file that the user meant.
+ */
+export function hasMissedRecords({ notes, tally }: Reconciliation): boolean {
+  const isWrongFile =
+    tally?.rowsUsed === 0 && [NO_CUSTOMER, DRAFT, CHECKOUT].some((reason) => tally.leftOut.has(reason));
+  return notes.unread !== undefined || isWrongFile;
 }
 
 export function reconciliationLines({ notes, tally }: Reconciliation): string[] {

@@ -5,6 +5,7 @@ import { BadCell, MappedRecord, type RecordTable, type Spelling } from '../../..
 import type { Per } from '../../../../sources/mapping.js';
 import { withUsableIds } from '../../../../sources/ready/customer-id-cells.js';
 import type { NamedMapping } from '../../../../sources/ready/index.js';
+import { checkTableOf } from '../../../../sources/ready/other-tables.js';
 import { hasLocalNumber, LOCAL_NUMBERS, withLocalNumbers } from '../../../../sources/ready/vendor-proofs.js';
 import type { AppendIds } from '../../append-ids.js';
 import type { FileNotes } from '../file-notes.js';
@@ -132,6 +133,7 @@ export class RecordMapper {
       );
     const perOf = (column: string) => (isOneObject || isSummed(column) ? 'row' : perOfFile(column));
     const given = new MappedRecord(table, spelling);
+    checkTableOf(given, this.#options.chosen);
     const chosen = hasLocalNumber(given, this.#options.chosen)
       ? this.#withLocalNumbers
       : this.#options.chosen;

@@ -17,7 +17,7 @@ import type { MapperOptions, RowFormat } from '../rows/record-mapper.js';
 import type { Row } from '../rows/row-gatherer.js';
 import { TraitColumns } from '../rows/trait-columns.js';
 import { type Layout, layoutOf } from './detect-header.js';
-import { TableRecords } from './table-records.js';
+import { type TableRecord, TableRecords } from './table-records.js';
 import { hasWrappedRows, wrappedRowsError } from './wrapped-rows.js';
 
 /**
@@ -29,6 +29,8 @@ const SAMPLE_LENGTH = 16 * 1024 * 1024;
 const SAMPLE_LINES_MAX = 400_000;
 /** After this many lines of the sample, the event loop gets a turn to handle signals and the progress bar. */
 const LINES_PER_CHUNK = 2000;
+/** A title or a filter above the header fills fewer cells than a record. */
+const FILLED_CELLS_MIN = 3;
 
 export interface TableOptions extends Omit<MapperOptions, 'chosen' | 'spelling' | 'traitColumns'> {
   readonly traits?: readonly string[];
@@ -51,6 +53,8 @@ export async function* readTable(
   if (sample.every(({ text }) => text.trim() === '')) return;
   const layout = layoutOf(sample, options.mappings, options.fileName);
   const { chosen, columns } = layout;
+  for (const { lineNumber } of recordsAbove(sample, layout))
+    options.notes.addUnread(lineNumber, 'above the names of the columns');
   const body = sample.filter(({ number }) => number > layout.headerLine);
   if (hasWrappedRows(body, layout.separator, columns, chosen.mapping))
     throw wrappedRowsError(options.fileName);
@@ -66,6 +70,25 @@ export async function* readTable(
     tableOf: (rows) => ({ columns, rows: rows.map(({ cells }) => cells) }),
   };
   yield* mapRows(rowsOf(layout, body, rest), format, { ...options, chosen, spelling, traitColumns });
+}
+
+/**
+ * Finds the records above the header, as when a spreadsheet has sorted the header with the rows. Unlike a title or a second
+ * header, a record has all cells, and a number or an email address for its customer.
+ */
+function recordsAbove(
+  sample: readonly Line[],
+  { separator, columns, headerLine, chosen }: Layout,
+): TableRecord[] {
+  const { length } = columns.names;
+  const places = [chosen.mapping.customerId].flat().flatMap((name) => columns.placesOf(name));
+  return new TableRecords(separator, length)
+    .add(sample.filter(({ number }) => number < headerLine))
+    .filter(
+      ({ cells }) =>
+        cells.length === length && cells.filter(Boolean).length >= Math.min(length, FILLED_CELLS_MIN),
+    )
+    .filter(({ cells }) => places.some((place) => /[\d@]/.test(cells[place]!)));
 }
 
 /** Refuses a table without a column for the customer, whose rows would all be left out. @throws INVALID_ARGUMENT */
