@@ -1,5 +1,5 @@
 /**
- * The vendors' customer numbers that an import without `--identify` leaves in the metadata of its events. A reserved
+ * The vendors' customer numbers that earlier releases' imports have left in the metadata of events. A reserved
  * index finds them there, because claiming each number would cost several writes for each customer.
  */
 import { hexText, utf8Bytes } from '../../lib/binary/bytes.js';

@@ -148,7 +148,7 @@ export function identityOf(customerId: string, found: Revised<IdentityState> | u
   };
 }
 
-/** Guesses the kind of a customer from its id. Imports without `--identify` use a guest's email address as its id. */
+/** Guesses the kind of a customer from its id. Earlier releases imported a guest's email address as its id. */
 export function presumedKind(customerId: string): CustomerKind {
   return customerId.includes('@') ? 'guest' : 'account';
 }

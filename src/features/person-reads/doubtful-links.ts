@@ -212,7 +212,7 @@ async function sharedContacts(
   for (const side of sides) {
     const account = side.find(isAccount);
     if (account !== undefined) accounts.push(account);
-    // An import without `--identify` leaves a shop's account without an identifier.
+    // An earlier release's import may have left a shop's account without an identifier.
     else if (await hasImportedNumber(services, side[0]!, context)) accounts.push(side[0]!);
     else if ((await services.identities.presence({ ...side[0]!, isIdentified: false }, context)) === 'found')
       guests.push(side[0]!);

@@ -15,6 +15,6 @@ export interface DeliveredAccount {
 
 export interface DeliveredCustomer extends IdentifyRequest {
   readonly account?: DeliveredAccount | undefined;
-  /** For a buyer with only a phone number: the id under which an import without `--identify` stores that number's orders. */
+  /** For a buyer with only a phone number: the id under which earlier releases imported that number's orders. */
   readonly importedId?: string;
 }

@@ -1,4 +1,4 @@
-/** An import without `--identify` stores a vendor's number without claiming it. The account's first webhook makes up for that. */
+/** Earlier releases imported a vendor's number without claiming it. The account's first webhook makes up for that. */
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { metadataOf } from '../../core/model/stored-json.js';

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { AppendIds } from '../../../src/tools/import/append-ids.js';
 import { collect } from '../../support/collect.js';
+import { withAddressIds } from '../../support/customer-ids.js';
 import { stripeEvent } from '../../support/vendor-deliveries.js';
 import {
   ConnectedShop,
@@ -184,6 +185,7 @@ describe('a deleted email address', () => {
 
   it("leaves the list although it is the customer's id, and a linked user has another", async () => {
     const { id, email, update } = account();
+    await withAddressIds(shop.shop.client, email);
     await shop.import([update(month(1))], '--customer-id', 'email');
     await shop.import([update(month(2), deleted)], '--as-of', month(2), '--on-change', 'correct');
     expect(await shop.mailed(email)).toEqual([]);

@@ -1,6 +1,7 @@
 /** One sale that arrives through several entrances counts once. */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { withAddressIds } from '../../support/customer-ids.js';
 import { shopifyOrder, stripePayment, table } from '../../support/shop-exports.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 
@@ -40,6 +41,7 @@ it('counts orders once that are tracked while they are imported', async () => {
     properties: { order_id: String(1000 + at), total: 50, currency: 'EUR' },
   }));
   const file = table(emails.map((email, at) => shopifyOrder(email, 1000 + at, 50)));
+  await Promise.all(emails.map((email) => withAddressIds(shop.client, email)));
   const importing = shop.import(file, '--customer-id', 'Email');
   // The writers begin at opposite ends, so they meet whichever is faster.
   while (messages.length > 0)

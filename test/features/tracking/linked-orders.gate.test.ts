@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { CustomerState } from '../../../src/core/model/index.js';
+import { withAddressIds } from '../../support/customer-ids.js';
 import { shopifyOrder, table } from '../../support/shop-exports.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 
@@ -28,6 +29,7 @@ describe.each([
   async function spendAfter(orders: ImportedOrder[], event: string, totals: (number | undefined)[]) {
     number++;
     const ids = [`a-${number}@example.com`, `b-${number}@example.com`] as const;
+    await withAddressIds(shop.client, ...ids);
     const steps = {
       async import() {
         for (const [at, order] of orders.entries()) {

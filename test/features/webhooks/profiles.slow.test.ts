@@ -1,6 +1,7 @@
 /** A source's latest word on a profile field or a tag counts, in any order of arrival. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { defineAggregate, z } from '../../../src/core/model/index.js';
+import { withAddressIds } from '../../support/customer-ids.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 import { signed, stripeEvent } from '../../support/vendor-deliveries.js';
 import {
@@ -275,6 +276,7 @@ describe("Shopify's tags", () => {
 
   it('are settled when a link joins two customers that have them', async () => {
     const number = ++lastNumber;
+    await withAddressIds(store.shop.client, emailOf(number));
     await store.import(
       [payload(number, day(3), { tags: 'gold' })],
       `--as-of=${day(3)}`,
