@@ -94,7 +94,7 @@ describe('erased data stays out', () => {
     await files.import(file);
     for (const id of await files.customerIds())
       if ((await files.state(id)).profile.name === 'Bo')
-        await files.client.persons.remove((await files.byAddress.person(id))!);
+        await files.client.persons.remove((await files.byAddress.person(id))!, { alone: true });
     expect(await files.import(file)).toMatchObject({ events: 0, removedEvents: 2 });
   });
 });

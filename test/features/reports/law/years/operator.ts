@@ -79,7 +79,7 @@ export class Operator {
 
   /** Returns the removed customers, or undefined if the command has stopped. */
   async remove(trial: Trial, address: string): Promise<string[] | undefined> {
-    const words = ['remove', '--person', `email=${address}`, '--yes', '--json'];
+    const words = ['remove', '--person', `email=${address}`, '--alone', '--yes', '--json'];
     const { exitCode, stdout } = await this.#run(trial, words);
     return exitCode === 0 ? JSON.parse(stdout).customerIds : undefined;
   }

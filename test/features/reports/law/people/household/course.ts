@@ -70,8 +70,8 @@ export class Course {
     let words = ['identifiers', 'release', `email=${address}`];
     if (act.kind !== 'release') {
       const { system, id } = act.account;
-      const scope = act.kind === 'remove person' ? '--person' : '--alone';
-      words = ['remove', scope, system === 'app' ? id : `shopify=${id}`, '--yes'];
+      const scope = act.kind === 'remove person' ? ['--person', '--alone'] : ['--alone'];
+      words = ['remove', ...scope, system === 'app' ? id : `shopify=${id}`, '--yes'];
     }
     const { exitCode, stdout, stderr } = await runAt(node, [...words, '--json']);
     log.push(`${words.join(' ')} -> ${exitCode} ${stdout.trim()}`);
