@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { collect } from '../../support/collect.js';
+import { customerIdOf } from '../../support/customer-ids.js';
 import { shopifyOrder, table } from '../../support/shop-exports.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
 import { month, NEWS, openShop } from '../profiles/opt-out-shop.js';
@@ -236,7 +237,7 @@ describe('a customer id', () => {
   });
 
   it('is trimmed by an import, which takes a placeholder for an empty cell', async () => {
-    const { importOrders, orderCounts } = await shopWithFiles();
+    const { client, importOrders, orderCounts } = await shopWithFiles();
     const placeholders = ['NULL', '0', '0.0', 'Guest', 'N/A', '-', '\u200b'];
     await importOrders(
       ...STRAYS.map((id) => `${id},`),
@@ -245,7 +246,11 @@ describe('a customer id', () => {
       `,${UNICODE}`,
       `,${ASCII}`,
     );
-    expect(await orderCounts()).toEqual({ 'u-7': 3, 'bo@example.com': placeholders.length, [ASCII]: 2 });
+    expect(await orderCounts()).toEqual({
+      'u-7': 3,
+      [await customerIdOf(client, 'bo@example.com')]: placeholders.length,
+      [await customerIdOf(client, ASCII)]: 2,
+    });
   });
 
   it('stays as it is stored for an import, whose repeat adds nothing', async () => {

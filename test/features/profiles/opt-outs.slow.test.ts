@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { customer } from '../../../src/core/model/index.js';
+import { customerIdOf } from '../../support/customer-ids.js';
 import { CLEO, codesOf, month, NEWS, openShop } from './opt-out-shop.js';
 
 const OPT_OUT = `Email,At\n${CLEO},2024-06-01T09:00:00Z\n`;
@@ -136,12 +137,13 @@ describe('an import', () => {
   });
 
   it('lets a list change its plain no to a yes', async () => {
-    const { importWith, subscribed } = await openShop(0);
+    const { client, importWith, subscribed } = await openShop(0);
     await importWith('subscribers', `Email,News\n${CLEO},no\n`);
     await importWith('subscribers', `Email,News\n${CLEO},yes\n`);
     await importWith('subscribers', 'Email,News\ndan@example.com,no\n', ...AS_OF);
     await importWith('subscribers', 'Email,News\ndan@example.com,yes\n', '--as-of', '2024-07-01T00:00:00Z');
-    expect(await subscribed()).toEqual([CLEO, 'dan@example.com']);
+    const ids = await Promise.all([CLEO, 'dan@example.com'].map((email) => customerIdOf(client, email)));
+    expect(await subscribed()).toEqual(ids.sort());
   });
 
   it("passes a list's no on although the first customer with the address has no consent", async () => {

@@ -5,7 +5,7 @@ it('an imported opt-out reaches every customer with its address', async () => {
   const { importWith, subscribed } = await openShop();
   const result = await importWith('optOuts', `Email,At\n${CLEO},2024-06-01T09:00:00Z\n`);
   expect(result.exitCode, result.output).toBe(0);
-  expect(result.output).toContain('2 withdrawals for other customers');
+  expect(result.output).toContain('1 withdrawal for other customers');
   expect(await subscribed()).toEqual([]);
 });
 

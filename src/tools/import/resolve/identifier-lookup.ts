@@ -40,6 +40,8 @@ export interface LookedUpRecord extends PersonRecord {
   readonly fileId: string;
   /** Whether the customer id is a placeholder for the opaque id that the node generates. */
   readonly isProvisional: boolean;
+  /** Set if `identify` refuses the id, such as `0`, but a customer is stored under it. That customer gets the record. */
+  readonly hasRefusedId?: boolean;
   /** When the person with the file's id was removed; 0 if never. */
   readonly removedAtMs: number;
   /** Whether somebody has given the email address up, so that only the node can say whose it was at the record's time. */

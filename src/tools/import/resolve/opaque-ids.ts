@@ -116,7 +116,10 @@ export class OpaqueIds {
     const evidence = (await finder.find(records)).map((found, at) => this.#narrowed(found, records[at]!));
     for (const { customerId, hasEmail } of evidence.flatMap(customersIn))
       if (hasEmail) this.#addressedIds.set(customerId, true);
-    return { records, evidence };
+    const usable = records.map((record, at) =>
+      record.failure && evidence[at]!.own ? { ...record, failure: undefined, hasRefusedId: true } : record,
+    );
+    return { records: usable, evidence };
   }
 
   /**
@@ -134,7 +137,7 @@ export class OpaqueIds {
         if (isRemoved(resolved)) this.#removed.set(resolved.resolution.customerId, resolved);
         // A sale that stays under its contact address claims no identifiers.
         if (isRemoved(resolved) || resolved.resolution.buyer === 'contact') return undefined;
-        if (resolved.resolution.isMixed) return undefined;
+        if (resolved.resolution.isMixed || resolved.record.hasRefusedId) return undefined;
         const choice = this.#choiceOf(resolved.record, resolved.resolution);
         const { customerId, duplicateIds, ids, record } = choice;
         const keys = [customerId, ...duplicateIds, ...Object.values(ids), record.person.contact];
