@@ -23,20 +23,24 @@ export const subscription = defineAggregate({
   type: 'subscription',
   stateVersion: 2,
   initial,
+  // Nothing here is personal. Without these masks, a masked account such as an analyst would see no data.
+  mask: [],
   events: {
     started: {
       schema: plan,
+      mask: [],
       allow: ({ isActive }) => !isActive || 'the subscription has started already',
       fold: (state, event) => withPlan(withStatus(state, event, true), event),
     },
     'plan-changed': {
       schema: plan,
+      mask: [],
       // A change from before the cancellation may arrive after it.
       allow: ({ isActive, statusAtMs }, event) =>
         isActive || isOutdated(event, statusAtMs) || 'the subscription is not active',
       fold: withPlan,
     },
-    cancelled: { schema: none, fold: (state, event) => withStatus(state, event, false) },
+    cancelled: { schema: none, mask: [], fold: (state, event) => withStatus(state, event, false) },
   },
 });
 
@@ -44,10 +48,12 @@ export const invoices = defineAggregate({
   type: 'invoices',
   stateVersion: 1,
   initial: { centsByMonth: {} as Record<string, number> },
+  mask: [],
   reads: { subscription },
   events: {
     issued: {
       schema: z.strictObject({ month: z.string().regex(/^\d{4}-\d{2}$/), cents: z.int().nonnegative() }),
+      mask: [],
       allow: ({ centsByMonth }, { data }, { subscription }) => {
         if (!subscription.isActive) return 'the subscription is not active';
         return !(data.month in centsByMonth) || `${data.month} has an invoice already`;

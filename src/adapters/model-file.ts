@@ -8,7 +8,6 @@ import { adoptAggregate, adoptDerived } from '../core/model/adopt-definitions.js
 import type { Aggregate } from '../core/model/aggregate.js';
 import { hasAuthorCode, hasBuiltInFields } from '../core/model/built-in-versions.js';
 import * as modelSurface from '../core/model/index.js';
-import { ANY_FIELD } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { BUILT_IN_MODEL, withPreviousModel } from '../core/model/rollout.js';
 import { isStage, type Stage } from '../core/model/stage.js';
@@ -59,23 +58,10 @@ export async function loadModel(
       : one;
   const isDerived = (one: Definition): one is Index | Projection => 'kind' in one;
   return builtInModel.withAggregates(
-    definitions
-      .filter((one): one is Aggregate => !isDerived(one))
-      .map(withDefaultMasks)
-      .map(withFiles),
+    definitions.filter((one): one is Aggregate => !isDerived(one)).map(withFiles),
     definitions.filter(isDerived),
     [...fromFiles.flatMap((file) => file.intake), ...otherStages],
   );
-}
-
-/**
- * Hides everything of an aggregate that replaces a built-in one and has no mask. Tracking and imports store personal data
- * in it, and the built-in masks do not fit its state.
- */
-function withDefaultMasks(aggregate: Aggregate): Aggregate {
-  const isReplacement = builtInModel.aggregates.some(({ type }) => type === aggregate.type);
-  if (!isReplacement || aggregate.masks !== undefined) return aggregate;
-  return { ...aggregate, masks: { state: [[ANY_FIELD]], events: new Map() } };
 }
 
 /**

@@ -14,12 +14,15 @@ import type { WriteRequest } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Model } from '../core/model/model.js';
 import { withoutRuleReason } from '../core/model/rule-errors.js';
+import { asBuffer, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Filter } from './call.js';
-import { maskedEvent, withoutCopiedId } from './masks.js';
+import { maskedEvent, needMask } from './masks.js';
 
-export function needToTake(caller: Caller, { consumer }: TakeRequest): void {
+export function needToTake(caller: Caller, { consumer }: TakeRequest, model: Model): void {
   caller.need('consumers', consumer.name);
   for (const type of consumer.aggregateTypes) caller.need('read', type);
+  // A handler would finish events without their data, and never get them again.
+  if (caller.rights.masked) for (const type of consumer.aggregateTypes) needMask(model, type, caller.name);
 }
 
 /**
@@ -30,7 +33,7 @@ export const filterDeliveries: Filter<TakeRequest, Promise<readonly Delivery[]>>
   (take, access) => async (request, context) => {
     const deliveries = await take(request, context);
     const caller = access.callerOf(context.principal);
-    if (caller !== undefined) needToTake(caller, request);
+    if (caller !== undefined) needToTake(caller, request, access.model);
     // Check the right for timers and refusals too, because they may belong to an aggregate that the consumer no longer lists.
     for (const { subject } of deliveries)
       if (subject.kind !== 'event') caller?.need('read', streamOf(subject).aggregateType);
@@ -64,6 +67,15 @@ function deliveryFor(delivery: Delivery, caller: Caller, model: Model): Delivery
 function maskedWrite(write: WriteRequest): WriteRequest {
   const streams = write.streams.map((stream) => ({ ...stream, events: stream.events.map(withoutCopiedId) }));
   return { ...write, streams };
+}
+
+/** A consumer copies the correlation id of its cause, where masks may hide it. So no masked account sees it in the copy. */
+function withoutCopiedId<Event extends { metadata: Uint8Array }>(event: Event): Event {
+  if (!asBuffer(event.metadata).includes('"causedBy"')) return event;
+  const { correlationId, ...others } = Object(parseJsonBytes(event.metadata));
+  if (correlationId === undefined || others.causedBy === undefined || others.consumerChain === undefined)
+    return event;
+  return { ...event, metadata: utf8Bytes(JSON.stringify(others)) };
 }
 
 /** Refuses each outcome that writes what the caller may not write, and passes the others on. */

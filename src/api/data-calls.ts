@@ -210,7 +210,8 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
       if (caller === undefined) return all;
       return {
         ...all,
-        ...readableModel(access.model, caller),
+        // A node offers `otherAggregates` once the cluster is upgraded.
+        ...readableModel(access.model, caller, all.otherAggregates !== undefined),
         otherAggregates: otherAggregatesFor(caller, all),
       };
     },

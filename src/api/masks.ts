@@ -1,8 +1,9 @@
 /**
  * What masked accounts see of states and events. Data that this node's model cannot judge stays hidden.
  *
- * Events need their own masks, because a fold is a function, and nobody can tell which data reaches a masked field. An
- * event without a mask shows no data, so a forgotten line hides too much and leaks nothing.
+ * Events need their own masks, because a fold is a function, and nobody can tell which data reaches a masked field. A
+ * state or event without a mask shows no data, so a forgotten line hides too much and leaks nothing. A lookup of such a
+ * state is refused, because a program would take an empty one for the truth. Such an event says why it is empty.
  */
 
 import { CUSTOMER, type ViewKind } from '../core/access/caller.js';
@@ -21,25 +22,44 @@ import type {
 } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
-import { eventMask, hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
+import {
+  eventMask,
+  hidesAll,
+  type MaskPath,
+  masked,
+  masksOf,
+  noMaskError,
+  pathsWithin,
+} from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
 import { newestShape } from '../core/model/upcast.js';
 import { isReserved } from '../core/reserved-names.js';
+import { isBuiltInActivity } from '../core/shop/activity.js';
+import { harmlessData, harmlessState, touchesLastData } from '../core/shop/activity-masks.js';
 import { storedChoices } from '../core/shop/destination-choices.js';
 import type { Person, PersonRequest } from '../core/shop/people.js';
 import { entryKindOf, type Metadata } from '../core/shop/sales/report.js';
 import { TRACKING_SOURCE } from '../core/shop/write-keys.js';
-import { asBuffer, NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
+import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../lib/binary/bytes.js';
 import type { Filter } from './call.js';
 import { maskedBookkeeping } from './sale-masks.js';
 
 const NO_DATA = utf8Bytes('{}');
+const WITHOUT_MASK = { masked: 'the model has no mask for this event, so its data is hidden' };
+
+/** @throws PERMISSION_DENIED if the aggregate shows masked accounts nothing, because it has no mask */
+export function needMask(model: Model, aggregateType: string, account: string): void {
+  if (!model.aggregates.some(({ type, masks }) => type === aggregateType && masks === undefined)) return;
+  throw noMaskError(aggregateType, account);
+}
 
 export const maskState: Filter<GetRequest, GetResult | Promise<GetResult>> =
   (get, { model }) =>
   async (request, context) => {
     const result = await withoutFoldDetails(() => get({ ...request, isMasked: true }, context));
-    if (result.status !== 'found' || isMaskedAlready(result)) return result;
+    if (result.status !== 'found') return result;
+    needMask(model, request.aggregateType, parsePrincipal(context.principal).account);
+    if (isMaskedAlready(result)) return result;
     const aggregate = model.aggregate(request.aggregateType);
     return { ...result, state: maskedState(aggregate, result.state, result.stateVersion) };
   };
@@ -48,6 +68,12 @@ export const maskPerson: Filter<PersonRequest, Person | Promise<Person>> =
   (getPerson, { model }) =>
   async (request, context) => {
     const person = await withoutFoldDetails(() => getPerson({ ...request, isMasked: true }, context));
+    // Lists and pages of persons read `customer` for its ids and links, so its state is only emptied.
+    if (
+      request.aggregateType !== CUSTOMER &&
+      [person, ...person.customers].some(({ state }) => state.length > 0)
+    )
+      needMask(model, request.aggregateType, parsePrincipal(context.principal).account);
     if (isMaskedAlready(person)) return person;
     const aggregate = model.aggregate(request.aggregateType);
     const mask = (state: Uint8Array) =>
@@ -61,10 +87,22 @@ function isMaskedAlready(answer: object): boolean {
 }
 
 function maskedState(aggregate: Aggregate, state: Uint8Array, stateVersion: number): Uint8Array {
-  if (stateVersion === aggregate.stateVersion)
-    return maskedJson(state, aggregate.masks?.state ?? [], NO_DATA);
+  if (stateVersion === aggregate.stateVersion) return maskedPart(aggregate, state, []);
   const message = `another node has another stateVersion of '${aggregate.type}', so this one cannot mask its state`;
   throw new RingfoldError('MODEL_OUTDATED', message);
+}
+
+/** Masks the part of a state that lies at this path. */
+function maskedPart(aggregate: Aggregate, json: Uint8Array, path: readonly string[]): Uint8Array {
+  const visible = maskedJson(json, statePathsAt(aggregate, path), path.length === 0 ? NO_DATA : json);
+  if (!isBuiltInActivity(aggregate) || visible.length === 0) return visible;
+  return utf8Bytes(JSON.stringify(harmlessState(parseJsonBytes(visible), path)));
+}
+
+function statePathsAt(aggregate: Aggregate, path: readonly string[]): readonly MaskPath[] {
+  // The events behind a single property would reveal when a hidden value has changed.
+  if (isBuiltInActivity(aggregate) && path.length > 3 && touchesLastData(path)) return [[]];
+  return path.reduce<readonly MaskPath[]>(pathsWithin, masksOf(aggregate).state);
 }
 
 export const maskBatches: Filter<ReadRequest, AsyncIterable<ReadBatch>> =
@@ -102,12 +140,10 @@ export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> =
   (explain, { model }) =>
   async (request, context) => {
     const { aggregateType, path } = request;
-    const paths = path.reduce<readonly MaskPath[]>(
-      pathsWithin,
-      model.aggregate(aggregateType).masks?.state ?? [],
-    );
+    const aggregate = model.aggregate(aggregateType);
     const { account } = parsePrincipal(context.principal);
-    if (hidesAll(paths))
+    needMask(model, aggregateType, account);
+    if (hidesAll(statePathsAt(aggregate, path)))
       throw new RingfoldError('PERMISSION_DENIED', `${path.join('.')} is masked for account '${account}'`, {
         details: { account, right: '--unmasked' },
       });
@@ -116,7 +152,7 @@ export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> =
     const { value, events, revision } = explanation;
     return {
       revision,
-      value: maskedJson(value, paths, path.length === 0 ? NO_DATA : value),
+      value: maskedPart(aggregate, value, path),
       events: events.map((event) => maskedEvent(event, model)),
     };
   };
@@ -138,28 +174,28 @@ export function hideFoldFailures<Request, Page>(
   };
 }
 
-/** A consumer copies the correlation id of its cause, where masks may hide it. So no masked account sees it in the copy. */
-export function withoutCopiedId<Event extends { metadata: Uint8Array }>(event: Event): Event {
-  if (!asBuffer(event.metadata).includes('"causedBy"')) return event;
-  const { correlationId, ...others } = Object(parseJsonBytes(event.metadata));
-  if (correlationId === undefined || others.causedBy === undefined || others.consumerChain === undefined)
-    return event;
-  return { ...event, metadata: utf8Bytes(JSON.stringify(others)) };
+export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
+  const aggregate = model.aggregates.find(({ type }) => type === event.aggregateType);
+  if (aggregate === undefined)
+    return { ...event, data: NO_DATA, metadata: maskedMetadata(metadataOf(event)) };
+  const masks = masksOf(aggregate);
+  const version = aggregate.eventVersions.get(event.type);
+  const isCurrent = version === undefined || version === event.version;
+  const paths = isCurrent ? eventMask(masks, event.type, version !== undefined) : undefined;
+  let data = paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA);
+  if (isBuiltInActivity(aggregate) && data.length > 0)
+    data = utf8Bytes(JSON.stringify(harmlessData(parseJsonBytes(data)) ?? {}));
+  const isSale = event.aggregateType === CUSTOMER && entryKindOf(event.type) !== undefined;
+  const stored = metadataOf(event);
+  const added = {
+    ...(isSale && maskedBookkeeping(stored, paths && parseJsonBytes(data), model)),
+    ...(paths === undefined && WITHOUT_MASK),
+  };
+  return { ...event, data, metadata: maskedMetadata(stored, masks.metadata, added) };
 }
 
-export function maskedEvent(recorded: RecordedEvent, model: Model): RecordedEvent {
-  const event = withoutCopiedId(recorded);
-  const aggregate = model.aggregates.find(({ type }) => type === event.aggregateType);
-  if (aggregate !== undefined && aggregate.masks === undefined) return event;
-  const { otherEvents, metadata } = aggregate?.masks ?? {};
-  const isCurrent = otherEvents !== undefined || aggregate?.eventVersions.get(event.type) === event.version;
-  const paths = isCurrent ? aggregate?.masks && eventMask(aggregate.masks, event.type) : undefined;
-  const data = paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA);
-  const isSale = event.aggregateType === CUSTOMER && entryKindOf(event.type) !== undefined;
-  if (!isSale && event.metadata.length === 0) return { ...event, data };
-  const stored = event.metadata.length === 0 ? {} : Object(parseJsonBytes(event.metadata));
-  const bookkeeping = isSale ? maskedBookkeeping(stored, paths && parseJsonBytes(data), model) : {};
-  return { ...event, data, metadata: maskedMetadata(stored, metadata, bookkeeping) };
+function metadataOf({ metadata }: RecordedEvent): Metadata {
+  return metadata.length === 0 ? {} : Object(parseJsonBytes(metadata));
 }
 
 /**
@@ -167,14 +203,10 @@ export function maskedEvent(recorded: RecordedEvent, model: Model): RecordedEven
  * into it. A sale's bookkeeping and a tracked message's refusals always stay, because readers need them for right sums
  * and for consent. They hold no personal data.
  */
-function maskedMetadata(
-  metadata: Metadata,
-  paths: readonly MaskPath[] | undefined,
-  bookkeeping: Metadata,
-): Uint8Array {
+function maskedMetadata(metadata: Metadata, paths?: readonly MaskPath[], added?: Metadata): Uint8Array {
   const visible = {
     ...(paths && Object(masked(metadata, paths))),
-    ...bookkeeping,
+    ...added,
     ...(metadata.source === TRACKING_SOURCE && { source: TRACKING_SOURCE, ...storedChoices(metadata) }),
     ...(metadata.restated === true && { restated: true }),
   };

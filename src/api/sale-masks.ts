@@ -30,6 +30,5 @@ export function maskedBookkeeping(metadata: Metadata, maskedData: unknown, model
 /** Returns the masked paths of all sale events. The empty path stands for an event whose data is hidden entirely. */
 function salePathsOf(model: Model): MaskPath[] {
   const { masks, eventVersions } = model.aggregate(CUSTOMER);
-  if (masks === undefined) return [];
-  return SALE_EVENTS.flatMap((type) => (eventVersions.has(type) ? (masks.events.get(type) ?? [[]]) : []));
+  return SALE_EVENTS.flatMap((type) => (eventVersions.has(type) ? (masks?.events.get(type) ?? [[]]) : []));
 }

@@ -7,6 +7,9 @@ import type { RunningModel } from './model/model-outline.js';
 import { isReserved } from './reserved-names.js';
 import type { ClusterBuilds } from './view-builds.js';
 
+/** Raise this when the same masks hide more, so that the mirrors of masked accounts are loaded again. */
+const MASKING_VERSION = 2;
+
 /** What a program that keeps a copy of the data must know to tell whether its copy is still valid. */
 export interface ReadableModel {
   /** The caller's account. Empty if access control is off. */
@@ -58,17 +61,24 @@ export interface ReadableAggregate {
   readonly type: string;
   /** Changes with the model's code, with the versions of the state and the events, and with the masks that apply to the caller. */
   readonly fingerprint: string;
+  /** Set if the caller is masked and the aggregate has no mask, so that the caller sees none of its data. */
+  readonly lacksMask?: true | undefined;
   /** Absent if all events are kept. */
   readonly retain?: Retain;
 }
 
-/** @param caller undefined if access control is off */
-export function readableModel(model: Model, caller: Caller | undefined): ReadableModel {
+/**
+ * @param caller undefined if access control is off
+ * @param isUpgraded whether all nodes run this release. Until then, one may show a masked caller more than this node.
+ */
+export function readableModel(model: Model, caller: Caller | undefined, isUpgraded = true): ReadableModel {
   const aggregates = model.aggregates.filter(({ type }) => caller?.has('read', type) ?? true);
   return {
     account: caller?.name ?? '',
     ...(caller?.rights.masked && { masked: true }),
-    aggregates: aggregates.map((aggregate) => readable(aggregate, caller?.rights.masked ?? false)),
+    aggregates: aggregates.map((aggregate) =>
+      readable(aggregate, caller?.rights.masked ?? false, isUpgraded),
+    ),
   };
 }
 
@@ -79,14 +89,14 @@ export function otherAggregatesFor({ rights }: Caller, all: ReadableModel): read
   return rights.read.filter((name) => !isReserved(name) && !all.aggregates.some(({ type }) => type === name));
 }
 
-function readable(aggregate: Aggregate, isMasked: boolean): ReadableAggregate {
+function readable(aggregate: Aggregate, isMasked: boolean, isUpgraded: boolean): ReadableAggregate {
   const { type, stateVersion, codeFingerprint, eventVersions, masks, retain } = aggregate;
-  const hidden = isMasked && masks !== undefined ? [masks.state, [...masks.events]] : [];
+  const hidden = isMasked ? [MASKING_VERSION, isUpgraded, masks?.state, [...(masks?.events ?? [])]] : [];
   const fingerprint = fingerprintOf(
     stateVersion,
     [...eventVersions],
     hidden,
     ...(codeFingerprint ? [codeFingerprint] : []),
   );
-  return { type, fingerprint, ...(retain && { retain }) };
+  return { type, fingerprint, ...(isMasked && !masks && { lacksMask: true }), ...(retain && { retain }) };
 }

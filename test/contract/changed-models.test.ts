@@ -321,9 +321,11 @@ describe('a guard', () => {
     await expect(start(unguarded)).rejects.toThrow(refusal);
   });
 
-  it('is not recorded in the first step of a rollout, and an aggregate without rules or masks is none', async () => {
+  it('is not recorded in the first step of a rollout, and an aggregate that enforces and hides nothing is none', async () => {
     await start(withPreviousModel(modelOf(ruled), customerModel));
     await start(modelOf(aWallet()));
+    await start(modelOf(aWallet({ mask: [] })));
+    await start(modelOf(extension({ mask: [] })));
     await start(modelOf(extension({})));
     await expect(start(customerModel)).resolves.toBeUndefined();
   });

@@ -73,9 +73,9 @@ it('a timer keeps its cause through a backup and a restore', async () => {
   await renewalIn(target.client);
 });
 
-it('a masked account sees a cause where it sees the chain, and no copied correlation id', async () => {
-  const events = { noted: { schema: z.object({}), fold: () => 0 } };
-  const open = defineAggregate({ type: 'open', stateVersion: 1, initial: 0, events });
+it('a masked account sees neither a cause nor a copied correlation id', async () => {
+  const events = { noted: { schema: z.object({}), mask: [], fold: () => 0 } };
+  const open = defineAggregate({ type: 'open', stateVersion: 1, initial: 0, mask: [], events });
   const guarded = await startGuardedNode({ aggregates: [open] });
   onTestFinished(() => guarded.stop());
   const { root } = guarded;
@@ -90,7 +90,7 @@ it('a masked account sees a cause where it sees the chain, and no copied correla
   const last = async (client: Client, aggregate: string) =>
     (await collect(client.read('ana', { aggregate }))).at(-1)?.metadata;
   await expect.poll(() => last(root, 'open')).toMatchObject({ correlationId: 'c-1' });
-  expect(Object.keys((await last(masked, 'open'))!)).toEqual(['consumerChain', 'causedBy']);
+  expect(await last(masked, 'open')).toEqual({});
   expect(await last(masked, 'customer')).toEqual({});
 });
 

@@ -9,9 +9,11 @@ export function scoreModel(stateVersion: number, { field = 'score', factor = 1 }
     stateVersion,
     merge: true,
     initial: { [field]: 0 },
+    mask: [],
     events: {
       scored: {
         schema: z.strictObject({ amount: z.number() }),
+        mask: [],
         fold: (state, { data }) => ({ [field]: state[field]! + data.amount * factor }),
       },
     },

@@ -2,7 +2,7 @@ import type { ReadableAggregate, ReadableModel, ReadableModelRequest } from '../
 import { ABSENT_IF_EMPTY, callCodec, each, jsonText, plain, reshaped, v1 } from '../plain.js';
 
 const AGGREGATE = reshaped(
-  plain(v1.ReadableAggregate),
+  plain(v1.ReadableAggregate, { lacksMask: (lacks) => lacks || undefined }),
   ({ retain, ...aggregate }: ReadableAggregate) => ({ ...aggregate, ...retain }),
   ({ maxCount, maxAgeMs, ...aggregate }) => {
     const retain = maxCount > 0 ? { maxCount } : maxAgeMs > 0 ? { maxAgeMs } : undefined;

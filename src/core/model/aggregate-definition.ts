@@ -45,8 +45,8 @@ export interface AggregateDefinition<
    */
   snapshotEvery?: number;
   /**
-   * Paths in the state that are hidden from masked accounts, like `profile.email`. These accounts then see an event's
-   * data only if the event has its own `mask`.
+   * Paths in the state that are hidden from masked accounts, like `profile.email`. `[]` declares that the state has
+   * nothing personal. Without a mask, these accounts cannot read the state. Each event needs its own `mask`.
    */
   mask?: readonly string[];
   /**
@@ -107,7 +107,7 @@ export interface EventDefinition<
    * side effects, because they may run twice for data that is refused.
    */
   schema: Schema;
-  /** Paths in the data that are hidden from masked accounts. `[]` hides nothing. */
+  /** Paths in the data that are hidden from masked accounts. `[]` hides nothing. Without a mask, all data is hidden. */
   mask?: readonly string[];
   /** By version: converts stored data to the next version. It must be pure and must not change its argument. */
   upcast?: Readonly<Record<number, Upcaster>>;
@@ -144,6 +144,8 @@ export type Allow<State, Event, Others = NoReads> = (
 export interface UnlistedEventsDefinition<State, Schema extends ZodType, Folded = State, Others = NoReads> {
   /** The schema for the data of all unlisted events. Default: any JSON. */
   schema?: Schema;
+  /** Like the mask of a listed event. */
+  mask?: readonly string[];
   /** Like the fold of a listed event. `event.type` is the event's name. */
   fold: (state: State, event: EventOfType<string, z.output<Schema>>) => Folded;
   /** Decides whether an unlisted event may be appended. */

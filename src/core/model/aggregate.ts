@@ -20,7 +20,7 @@ export interface Aggregate {
   readonly codeFingerprint?: number;
   /** The most events between two stored folded states. */
   readonly snapshotEvery: number;
-  /** Undefined if masked accounts see everything. */
+  /** Undefined if the definition has no `mask`. Masked accounts then see no data: see `masksOf`. */
   readonly masks?: Masks | undefined;
   /** A person has one state over the streams of all its customers. That always holds for `customer` and `activity`. */
   readonly merge?: boolean | undefined;

@@ -44,6 +44,11 @@ export function isExtension(aggregate: Versioned): boolean {
   return hasBuiltInFields(aggregate) && hasAuthorCode(aggregate);
 }
 
+/** Whether a model file defines its own aggregate in the place of a built-in one. */
+export function isReplacement(aggregate: Versioned & { readonly type: string }): boolean {
+  return ['customer', 'activity'].includes(aggregate.type) && !hasBuiltInFields(aggregate);
+}
+
 /** Returns the `stateVersion` that the model file states, or 0 for a built-in aggregate without an extension. */
 export function authorStateVersion(aggregate: Versioned): number {
   if (!hasBuiltInFields(aggregate)) return aggregate.stateVersion;

@@ -124,7 +124,7 @@ function knownEvents(where: string, events: unknown): Pick<KnownEvents, 'byType'
 function unlistedEvents(aggregate: string, event: unknown): KnownEvents['unlisted'] {
   const where = `${aggregate}, event '${UNLISTED}'`;
   const fields = object(where, event);
-  onlyFields(where, fields, ['schema', 'fold', 'allow']);
+  onlyFields(where, fields, ['schema', 'fold', 'allow', 'mask']);
   return {
     schema: fields.schema === undefined ? z.unknown() : zodSchema(where, fields.schema),
     upcasters: [],

@@ -5,7 +5,7 @@ import { type CheckedDefinition, checkEventDefinition, foldOf, ruleOf } from './
 import { frozenJson, integer, invalidModel, object, onlyFields } from './check-fields.js';
 import type { JsonObject } from './json-value.js';
 import { type KnownEvent, UNLISTED } from './known-events.js';
-import { ANY_FIELD, checkedMasks, type MaskPath, type Masks } from './mask.js';
+import { ANY_FIELD, checkedMasks, type MaskPath, type Masks, masksOf } from './mask.js';
 import { checkMaskedFields } from './mask-fields.js';
 import { checkedReads } from './reads.js';
 
@@ -43,7 +43,7 @@ export function checkExtension(builtIn: CheckedDefinition, definition: unknown):
     return known ? extendedEvent(where, known, event) : addedEvent(where, type, event, builtIn);
   });
   const masks = checkedMasks(where, fields.mask, definitions);
-  const state = (masks?.state ?? []).flatMap((path) => ownPaths(where, path, Object.keys(initial)));
+  const state = masksOf({ masks }).state.flatMap((path) => ownPaths(where, path, Object.keys(initial)));
   if (masks !== undefined)
     checkMaskedFields(
       where,

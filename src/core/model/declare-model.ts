@@ -2,7 +2,13 @@
 import type { DeclaredDefinition, ModelDeclaration } from '../cluster/recorded-model.js';
 import { definedFingerprint } from '../stream/checkpoints.js';
 import type { Aggregate, StateCode } from './aggregate.js';
-import { authorStateVersion, hasAuthorCode, isBuiltInViewVersion, isExtension } from './built-in-versions.js';
+import {
+  authorStateVersion,
+  hasAuthorCode,
+  isBuiltInViewVersion,
+  isExtension,
+  isReplacement,
+} from './built-in-versions.js';
 import { fingerprintOf } from './fingerprint.js';
 import { functionShape, mayRead } from './function-shape.js';
 import { isPlainObject } from './json.js';
@@ -35,12 +41,19 @@ export function declarationOf(model: Model, accepted: readonly string[] = []): M
   };
 }
 
-/** An extension always has the masks of the built-in aggregate, which are no guard of the author's. */
-function guardsOf({ type, rules, masks, extension }: Aggregate): string[] {
+/**
+ * Masks are a guard if the author has hidden something, so `mask: []` is none. A replacement always is, because the
+ * built-in masks would show its stored data.
+ */
+function guardsOf(aggregate: Aggregate): string[] {
+  const { type, rules, masks, extension } = aggregate;
   const { mask, events = {} } = Object(extension);
-  const hasOwnMasks =
-    extension === undefined || [{ mask }, ...Object.values(events)].some((one) => Object(one).mask);
-  return [...(rules ? [`rules/${type}`] : []), ...(masks && hasOwnMasks ? [`masks/${type}`] : [])];
+  const declared =
+    extension === undefined
+      ? [masks?.state, ...(masks?.events.values() ?? [])]
+      : [mask, ...Object.values(events).map((event) => Object(event).mask)];
+  const guardsData = isReplacement(aggregate) || declared.some((paths) => paths?.length > 0);
+  return [...(rules ? [`rules/${type}`] : []), ...(guardsData ? [`masks/${type}`] : [])];
 }
 
 function definitionsOf(model: Model): DeclaredDefinition[] {

@@ -77,7 +77,7 @@ export interface ExtensionDefinition<
    * `states`.
    */
   initial?: Fields & NoInfer<Required<Fields>> & { readonly [Name in keyof State]?: never };
-  /** Paths in your fields that are hidden from masked accounts. The built-in masks always apply. */
+  /** Paths in your fields that are hidden from masked accounts. `[]` hides none of them, and no mask hides all. */
   mask?: readonly string[];
   /** Other aggregates, whose states your rules get as their third argument. See `AggregateDefinition.reads`. */
   reads?: Reads;

@@ -36,7 +36,8 @@ function storedTypes(before: AggregateOutline, after: AggregateOutline): string[
   return [...new Set([...types, ...masked, ...after.events.map(({ type }) => type)])];
 }
 
-function hiddenInEvent({ masks }: AggregateOutline, event: string): readonly MaskPath[] {
+function hiddenInEvent({ masks, events }: AggregateOutline, event: string): readonly MaskPath[] {
   if (masks === undefined) return [];
-  return eventMask({ ...masks, events: new Map(masks.events) }, event) ?? EVERYTHING;
+  const isListed = event !== UNLISTED && events.some(({ type }) => type === event);
+  return eventMask({ ...masks, events: new Map(masks.events) }, event, isListed) ?? EVERYTHING;
 }

@@ -10,6 +10,8 @@ export const ORDER_EVENTS = '[order events]';
 export const OTHER_PROPERTIES = '[other properties]';
 /** Every field of a product that the order's events in `customer` do not show. */
 export const OTHER_PRODUCT_FIELDS = '[other product fields]';
+/** Every field of the metadata, except those that say which message an event comes from. */
+export const OTHER_METADATA = '[other metadata]';
 
 const PROPERTIES = new Set([
   'order_id',
@@ -33,6 +35,8 @@ export function isInClass(step: string | undefined, name: string): boolean {
     case OTHER_PRODUCT_FIELDS:
       // A number is the index of a product.
       return !PRODUCT_FIELDS.has(name) && !/^\d+$/.test(name);
+    case OTHER_METADATA:
+      return name !== 'messageId' && name !== 'browser';
     default:
       return false;
   }

@@ -1,3 +1,4 @@
+import { RingfoldError } from '../errors.js';
 import { invalidModel, show } from './check-fields.js';
 import { isInClass, ORDER_EVENTS } from './mask-wildcards.js';
 
@@ -7,7 +8,7 @@ export type MaskPath = readonly string[];
 /** The parts of an aggregate that are hidden from masked accounts (docs/reference/access.md). */
 export interface Masks {
   readonly state: readonly MaskPath[];
-  /** By event type: paths in the data of the current version. */
+  /** By event type, or `*` for unlisted events: paths in the data of the current version. */
   readonly events: ReadonlyMap<string, readonly MaskPath[]>;
   /** Paths in the data of all other events. Absent: their data is hidden entirely. */
   readonly otherEvents?: readonly MaskPath[];
@@ -16,6 +17,20 @@ export interface Masks {
 }
 
 export const ANY_FIELD = '*';
+
+const HIDING_ALL: Masks = { state: [[ANY_FIELD]], events: new Map() };
+
+/** Returns the masks that apply. An aggregate that declares none shows no data. */
+export function masksOf({ masks }: { readonly masks?: Masks | undefined }): Masks {
+  return masks ?? HIDING_ALL;
+}
+
+export function noMaskError(aggregateType: string, account: string): RingfoldError {
+  const message =
+    `aggregate '${aggregateType}' has no mask, so its data is hidden from the masked account '${account}'. ` +
+    'In the model, give it and each of its events a `mask` with the personal fields, or `mask: []`';
+  return new RingfoldError('PERMISSION_DENIED', message, { details: { account, right: '--unmasked' } });
+}
 
 /** Undefined if neither the state nor an event has a mask. @throws INVALID_MODEL */
 export function checkedMasks(where: string, stateMask: unknown, definitions: object): Masks | undefined {
@@ -42,14 +57,18 @@ function pathsOf(where: string, mask: unknown): MaskPath[] {
   });
 }
 
-/** Returns the masked paths in an event's data. Undefined if all of it is hidden. */
+/**
+ * Returns the masked paths in an event's data. Undefined if all of it is hidden.
+ * @param isListed whether the aggregate has a definition with the event's name
+ */
 export function eventMask(
   { events, otherEvents }: Pick<Masks, 'events' | 'otherEvents'>,
   type: string,
+  isListed: boolean,
 ): readonly MaskPath[] | undefined {
-  return (
-    events.get(type) ?? (isInClass(ORDER_EVENTS, type) ? events.get(ORDER_EVENTS) : undefined) ?? otherEvents
-  );
+  if (isListed) return events.get(type);
+  const ofOrder = isInClass(ORDER_EVENTS, type) ? events.get(ORDER_EVENTS) : undefined;
+  return events.get(type) ?? ofOrder ?? events.get('*') ?? otherEvents;
 }
 
 /** Returns the rest of the paths inside a field or a list item. An empty path hides all of it. */

@@ -1,6 +1,12 @@
 import type { Aggregate } from './aggregate.js';
-import { authorStateVersion, BUILT_IN_STATE_VERSIONS_FROM, hasAuthorCode } from './built-in-versions.js';
+import {
+  authorStateVersion,
+  BUILT_IN_STATE_VERSIONS_FROM,
+  hasAuthorCode,
+  isReplacement,
+} from './built-in-versions.js';
 import { fingerprintOf } from './fingerprint.js';
+import { masksOf } from './mask.js';
 import type { Model } from './model.js';
 import { listedEvents } from './model-summary.js';
 import { readNames } from './reads.js';
@@ -26,7 +32,9 @@ function aggregateFingerprint(aggregate: Aggregate): string {
     defaultVersions?.get(type),
     masks?.events.get(type),
   ]);
-  const stateMask: unknown = extension === undefined ? masks?.state : Object(extension).mask;
+  // Nodes of two releases compare the hash, and it has always had the default mask for a replacement only.
+  const hashed = isReplacement(aggregate) ? masksOf(aggregate) : masks;
+  const stateMask: unknown = extension === undefined ? hashed?.state : Object(extension).mask;
   return fingerprintOf(
     type,
     authorStateVersion(aggregate),

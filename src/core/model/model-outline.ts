@@ -3,7 +3,7 @@ import { isReserved } from '../reserved-names.js';
 import type { Aggregate, Retain } from './aggregate.js';
 import { fingerprintOf } from './fingerprint.js';
 import { UNLISTED } from './known-events.js';
-import type { Masks } from './mask.js';
+import { type Masks, masksOf } from './mask.js';
 import type { Model } from './model.js';
 import { readNames } from './reads.js';
 import type { Stage } from './stage.js';
@@ -31,6 +31,7 @@ export interface AggregateOutline {
   readonly merge: boolean;
   readonly retain?: Retain | undefined;
   readonly upgradesState: boolean;
+  /** Undefined only from a node of level 12, where masked accounts see all of an aggregate without a mask. */
   readonly masks?: MasksOutline | undefined;
   /** Includes `*` if the aggregate takes unlisted events. */
   readonly events: readonly EventOutline[];
@@ -72,7 +73,8 @@ export function outlineOf(
   describeSchema?: DescribeSchema,
 ): ModelOutline {
   return aggregates.map((aggregate) => {
-    const { type, stateVersion, initial, merge = false, retain, upgradeState, masks } = aggregate;
+    const { type, stateVersion, initial, merge = false, retain, upgradeState } = aggregate;
+    const masks = masksOf(aggregate);
     const isOwn = ({ aggregateType }: { aggregateType: string }) => aggregateType === type;
     return {
       type,
@@ -82,7 +84,7 @@ export function outlineOf(
       merge,
       retain,
       upgradesState: upgradeState !== undefined,
-      masks: masks && { ...masks, events: [...masks.events] },
+      masks: { ...masks, events: [...masks.events] },
       events: eventsOf(aggregate).map((event) => ({
         ...event,
         schema: describeSchema?.(aggregate, event.type),

@@ -1,10 +1,16 @@
-import type { FoldedEvent } from '../model/aggregate.js';
+import type { Aggregate, FoldedEvent } from '../model/aggregate.js';
+import { hasAuthorCode } from '../model/built-in-versions.js';
 import { ACTIVITY } from '../model/check-event.js';
 import { defineBuiltIn } from '../model/define-aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
 import { ownField } from '../model/label-maps.js';
 import type { MaskPath, Masks } from '../model/mask.js';
-import { ORDER_EVENTS, OTHER_PRODUCT_FIELDS, OTHER_PROPERTIES } from '../model/mask-wildcards.js';
+import {
+  ORDER_EVENTS,
+  OTHER_METADATA,
+  OTHER_PRODUCT_FIELDS,
+  OTHER_PROPERTIES,
+} from '../model/mask-wildcards.js';
 
 /** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
 export interface ActivityState {
@@ -47,7 +53,7 @@ const counts = defineBuiltIn({
 const TRAIT_EVENTS = ['identify', 'group'];
 /** A tracked order's extra properties may hold the buyer's addresses, so they are masked, as they are in `customer`. */
 const ORDER_PATHS = [[OTHER_PROPERTIES], ['products', OTHER_PRODUCT_FIELDS]];
-/** Hides traits, extra order properties and a message's context from masked accounts. All other activity stays visible. */
+/** Hides traits, extra order properties and the metadata. `activity-masks.ts` decides about the rest of the data. */
 const masks: Masks = {
   state: [
     ...TRAIT_EVENTS.map((type) => ['types', type, 'lastData']),
@@ -58,7 +64,7 @@ const masks: Masks = {
     [ORDER_EVENTS, ORDER_PATHS],
   ]),
   otherEvents: [],
-  metadata: [['context']],
+  metadata: [[OTHER_METADATA]],
 };
 
 /**
@@ -66,6 +72,10 @@ const masks: Masks = {
  * type with schemas and folds, which then folds the events that are already stored.
  */
 export const activity: typeof counts = { ...counts, masks };
+
+export function isBuiltInActivity(aggregate: Aggregate): boolean {
+  return aggregate.type === ACTIVITY && !hasAuthorCode(aggregate);
+}
 
 function counted(state: ActivityState, event: FoldedEvent): ActivityState {
   const { type, occurredAtMs: atMs } = event;

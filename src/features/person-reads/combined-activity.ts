@@ -1,6 +1,3 @@
-import type { Aggregate } from '../../core/model/aggregate.js';
-import { hasAuthorCode } from '../../core/model/built-in-versions.js';
-import { ACTIVITY } from '../../core/model/check-event.js';
 import {
   ACTIVITY_STATE_LIMITS,
   type ActivityState,
@@ -8,11 +5,6 @@ import {
 } from '../../core/shop/activity.js';
 
 type Counts = Omit<ActivityState, 'types'>;
-
-/** Whether `combinedActivity` can be given the aggregate's states. */
-export function isBuiltInActivity(aggregate: Aggregate): boolean {
-  return aggregate.type === ACTIVITY && !hasAuthorCode(aggregate);
-}
 
 /**
  * Returns the state that the built-in `activity` folds from the merged streams, given the state of each. Returns undefined

@@ -9,7 +9,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasAuthorCode } from '../../core/model/built-in-versions.js';
 import { foldedEvent, parsedEvent } from '../../core/model/folded-event.js';
-import type { ActivityState } from '../../core/shop/activity.js';
+import { type ActivityState, isBuiltInActivity } from '../../core/shop/activity.js';
 import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { type EventTypes, eventTypesBehind } from '../../core/shop/state-dependencies.js';
 import { headOf } from '../../core/stream/records.js';
@@ -19,7 +19,7 @@ import { MissingFact } from '../base/reading/missing-fact.js';
 import { identity } from '../identity/aggregates.js';
 import { type CustomerIdentity, identityOf } from '../identity/customer-identities.js';
 import type { IdentityServices } from '../identity/services.js';
-import { combinedActivity, isBuiltInActivity } from './combined-activity.js';
+import { combinedActivity } from './combined-activity.js';
 import { CountedEvents } from './counted-history.js';
 import { FoldsAtHand } from './fold-at-hand.js';
 import {

@@ -22,7 +22,7 @@ export async function personSegments(
   viewer: Caller | undefined,
 ): Promise<PersonSegments> {
   const wasMember = async (segment: Definition) =>
-    seesRecordedMembership(viewer, segment, model) && (await isRecordedMember(person, segment));
+    seesRecordedMembership(viewer, segment) && (await isRecordedMember(person, segment));
   const names: string[] = [];
   const staleSegments: string[] = [];
   for (const segment of segments) {

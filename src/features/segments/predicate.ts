@@ -261,7 +261,7 @@ function filterOf(path: ValuePath, comparison: Comparison): Filter {
   return { path, comparison, matcher: matcherOf({ path, comparison }) };
 }
 
-function isNumeric(comparison: Comparison): boolean {
+export function isNumeric(comparison: Comparison): boolean {
   const operands = Object.values(comparison).flat();
   return comparison.contains === undefined && operands.every((operand) => typeof operand === 'number');
 }

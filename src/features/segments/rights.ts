@@ -4,14 +4,15 @@ import { ALL } from '../../core/access/account.js';
 import { type Caller, CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ValuePath } from '../../core/model/json-value.js';
-import { eventMask, type MaskPath, pathsWithin } from '../../core/model/mask.js';
-import type { Model } from '../../core/model/model.js';
+import { eventMask, type MaskPath, masksOf, pathsWithin } from '../../core/model/mask.js';
 import { pathText } from '../../core/model/path-text.js';
+import { isBuiltInActivity } from '../../core/shop/activity.js';
+import { isComparable, touchesLastData } from '../../core/shop/activity-masks.js';
 import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import type { Viewed } from '../../core/shop/segments.js';
 import type { Fit } from './model-compatibility.js';
 import { unfitPartsOf, workingPartsOf } from './partial-predicate.js';
-import { asksIfKnown, type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
+import { asksIfKnown, isNumeric, type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 
 const AMOUNT_PATHS = [['total'], ['amount']];
 
@@ -31,7 +32,8 @@ export function refusalOf(
     if (!viewer.has('read', type)) return viewer.lacks(`--read ${type}`);
     const path = viewer.rights.masked ? maskedPathOf(leaf) : undefined;
     if (path === undefined) continue;
-    const message = `the condition compares ${pathText(path)}, which is masked for account '${viewer.name}'`;
+    const reason = leaf.aggregate.masks === undefined ? `, because aggregate '${type}' has no mask` : '';
+    const message = `the condition compares ${pathText(path)}, which is masked for account '${viewer.name}'${reason}`;
     return new RingfoldError('PERMISSION_DENIED', message, {
       details: { account: viewer.name, right: '--unmasked' },
     });
@@ -49,25 +51,29 @@ export function isAnsweredTo(viewer: Caller | undefined, { parsed, partial }: Fi
 }
 
 /** False if the membership may reveal a masked value. The model cannot say whether a field that it has lost was masked. */
-export function seesRecordedMembership(viewer: Caller | undefined, { partial }: Fit, model: Model): boolean {
-  if (!viewer?.rights.masked) return true;
-  return unfitPartsOf(partial).every(({ aggregateType }) =>
-    model.aggregates.some(({ type, masks }) => type === aggregateType && masks === undefined),
-  );
+export function seesRecordedMembership(viewer: Caller | undefined, { partial }: Fit): boolean {
+  return !viewer?.rights.masked || unfitPartsOf(partial).length === 0;
 }
 
 function maskedPathOf(leaf: LeafPredicate): ValuePath | undefined {
-  const { masks } = leaf.aggregate;
-  if (masks === undefined) return undefined;
+  const { aggregate } = leaf;
+  const masks = masksOf(aggregate);
+  const isActivity = isBuiltInActivity(aggregate);
   // The data of an event without a mask is hidden entirely.
-  const hiddenIn = (type: string) => eventMask(masks, type) ?? [[]];
+  const hiddenIn = (type: string) => eventMask(masks, type, aggregate.eventVersions.has(type)) ?? [[]];
   if (leaf.kind === 'netSales') {
-    const hidden = SALE_EVENTS.filter((type) => leaf.aggregate.eventVersions.has(type)).flatMap(hiddenIn);
+    const hidden = SALE_EVENTS.filter((type) => aggregate.eventVersions.has(type)).flatMap(hiddenIn);
     return AMOUNT_PATHS.find((path) => touches(path, hidden));
   }
-  if (leaf.kind !== 'did') return touches(leaf.path, masks.state) ? leaf.path : undefined;
-  const paths = [...leaf.where.map(({ path }) => path), ...(leaf.sum ? [leaf.sum] : [])];
-  return paths.find((path) => touches(path, hiddenIn(leaf.type)));
+  if (leaf.kind !== 'did')
+    return touches(leaf.path, masks.state) || (isActivity && touchesLastData(leaf.path))
+      ? leaf.path
+      : undefined;
+  const compared = [...leaf.where, ...(leaf.sum ? [{ path: leaf.sum, comparison: leaf.comparison }] : [])];
+  return compared.find(
+    ({ path, comparison }) =>
+      touches(path, hiddenIn(leaf.type)) || (isActivity && !isComparable(path, isNumeric(comparison))),
+  )?.path;
 }
 
 /** Whether the value at the path is masked, or has a masked part. */

@@ -6,7 +6,15 @@
  */
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { UNLISTED } from '../../core/model/known-events.js';
-import { ANY_FIELD, eventMask, hidesAll, type MaskPath, masked, pathsWithin } from '../../core/model/mask.js';
+import {
+  ANY_FIELD,
+  eventMask,
+  hidesAll,
+  type MaskPath,
+  masked,
+  masksOf,
+  pathsWithin,
+} from '../../core/model/mask.js';
 import { mayBeInData, mayBeInState } from '../../core/model/mask-fields.js';
 import type { Model } from '../../core/model/model.js';
 import type { ModelChange } from '../../core/model/model-changes.js';
@@ -66,22 +74,22 @@ export class MaskTrials {
   /** Takes every state of the new model, because a lookup can ask for any revision. */
   addState({ type, masks }: Aggregate, state: unknown): void {
     for (const lost of this.#lostIn(type, undefined))
-      lost.isVisible ||= valuesAt(masked(state, masks?.state ?? []), [lost.path]).length > 0;
+      lost.isVisible ||= valuesAt(masked(state, masksOf({ masks }).state), [lost.path]).length > 0;
   }
 
   /** @param now the state under the running model; `then` under the new one */
   compareStates({ type, masks }: Aggregate, now: unknown, then: unknown): void {
-    for (const lost of this.#lostIn(type, undefined)) countMove(lost, now, masked(then, masks?.state ?? []));
+    for (const lost of this.#lostIn(type, undefined))
+      countMove(lost, now, masked(then, masksOf({ masks }).state));
   }
 
   addEvent(aggregate: Aggregate, type: string, read: () => FoldedEvent): void {
-    const { masks } = aggregate;
+    const paths = eventMask(masksOf(aggregate), type, aggregate.eventVersions.has(type)) ?? [];
     for (const lost of this.#lostIn(aggregate.type, type)) {
       const { version, data } = read();
       const newest = aggregate.newest(type, version, read().data).data;
-      const visible = masked(newest, (masks && eventMask(masks, type)) ?? []);
-      // Readers can ask for an event as it is stored. Only an aggregate with masks hides an earlier version then.
-      lost.isVisible ||= valuesAt(masks === undefined ? [visible, data] : visible, [lost.path]).length > 0;
+      const visible = masked(newest, paths);
+      lost.isVisible ||= valuesAt(visible, [lost.path]).length > 0;
       countMove(lost, data, visible);
     }
   }

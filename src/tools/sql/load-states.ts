@@ -14,7 +14,10 @@ const BATCH_STATES = 250;
  */
 export async function loadStates(work: Workspace, model: ReadableModel, hasFolded: boolean): Promise<void> {
   const { report } = work.source;
-  const isInModel = `aggregate in (${model.aggregates.map(({ type }) => quoted(type)).join(', ')})`;
+  const isOneOf = (aggregates: ReadableModel['aggregates']) =>
+    `list_contains([${aggregates.map(({ type }) => quoted(type)).join(', ')}], aggregate)`;
+  const isInModel = isOneOf(model.aggregates);
+  const isHidden = isOneOf(model.aggregates.filter(({ lacksMask }) => lacksMask));
   const outdated = hasFolded
     ? '(select customer_id, aggregate from changed group by customer_id, aggregate having count(*) > 1)'
     : 'changed';
@@ -23,7 +26,7 @@ export async function loadStates(work: Workspace, model: ReadableModel, hasFolde
   if (hasFolded) await work.run('insert into folded select customer_id from states');
   // Look up streams in the feed's order, which is that of the nodes' keys, so neighbours read the same blocks.
   const streams = `select customer_id, aggregate from changed c anti join states using (customer_id, aggregate)
-    where ${isInModel} group by all order by min(c.rowid)`;
+    where ${isInModel} and not ${isHidden} group by all order by min(c.rowid)`;
   let count = 0;
   await work.append('states', async (states) => {
     for await (const page of work.pages<[string, string]>(streams)) {
@@ -43,7 +46,7 @@ export async function loadStates(work: Workspace, model: ReadableModel, hasFolde
     }
   });
   await warnOfFailedFolds(work);
-  await addUnfoldedStreams(work, isInModel);
+  await addUnfoldedStreams(work, isInModel, isHidden);
 }
 
 async function load(work: Workspace, states: DuckDBAppender, aggregate: string, ids: readonly string[]) {
@@ -83,11 +86,11 @@ async function warnOfFailedFolds(work: Workspace): Promise<void> {
   );
 }
 
-/** Gives each stream of an aggregate that the model lacks a NULL state, so that a count of the streams stays right. */
-async function addUnfoldedStreams(work: Workspace, isInModel: string): Promise<void> {
+/** Gives each stream of an unknown or hidden aggregate a NULL state, so that a count of the streams stays right. */
+async function addUnfoldedStreams(work: Workspace, isInModel: string, isHidden: string): Promise<void> {
   // Every update has deleted these rows, because it takes NULL states as changed.
   await work.run(`insert into states select distinct customer_id, aggregate, null, null from events
-    where not ${isInModel}`);
+    where not ${isInModel} or ${isHidden}`);
   const lacking = await work.rows<[string]>(
     `select distinct aggregate from states where not ${isInModel} order by all`,
   );

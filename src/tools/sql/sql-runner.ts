@@ -17,6 +17,7 @@ import type { DuckDBConnection, DuckDBValue } from '@duckdb/node-api';
 import type { Client, ReadableModel } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
+import { noMaskError } from '../../core/model/mask.js';
 import { syncDirectory } from '../../lib/system/directories.js';
 import { printable } from '../../lib/text/printable.js';
 import { zoneOffsets } from '../../lib/time/time-zone.js';
@@ -171,6 +172,7 @@ export class SqlRunner {
       };
       await (file === undefined ? load() : file.update(load, warn));
       checkRights(model, tablesNamedIn(text));
+      checkMasks(model, text, warn);
     } finally {
       progress.stop();
     }
@@ -288,6 +290,22 @@ function checkRights(model: ReadableModel, named: readonly TableName[]): void {
   const [{ account }, right] = [model, `--read ${CUSTOMER}`];
   const message = `account '${account}' lacks the right ${right}`;
   throw new RingfoldError('PERMISSION_DENIED', message, { details: { account, right } });
+}
+
+/** Refuses a query that names an aggregate without a mask. Any other query of `events` or `states` may not need it. */
+function checkMasks(
+  { aggregates, account }: ReadableModel,
+  text: string,
+  warn: (text: string) => void,
+): void {
+  const tables = tablesToLoadFor(text);
+  const readsAll = tables.includes('events') || tables.includes('states');
+  for (const { type } of aggregates.filter(({ lacksMask }) => lacksMask)) {
+    const error = noMaskError(type, account);
+    if ((readsAll && text.includes(quoted(type))) || (type === CUSTOMER && tables.includes('customers')))
+      throw error;
+    if (readsAll) warn(`The ${error.message}.`);
+  }
 }
 
 /** Rethrows DuckDB's error as INVALID_ARGUMENT. Its text is kept, as it shows the position and suggests names. */

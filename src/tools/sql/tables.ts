@@ -120,7 +120,7 @@ export const TABLES = {
       CUSTOMER_ID,
       ['aggregate', 'VARCHAR', ''],
       ['revision', 'BIGINT', 'of the last event'],
-      ['state', 'JSON', 'NULL if the fold fails, or the model lacks the aggregate'],
+      ['state', 'JSON', 'NULL if the fold fails, the model lacks the aggregate, or masks hide it'],
     ],
   },
 } as const satisfies Record<string, Table>;

@@ -61,7 +61,8 @@ it('adds its masks and rules, and leaves the built-in customer as it is', () => 
     state: [...customer.masks!.state, ['card']],
     events: new Map([...customer.masks!.events, ['card-issued', [['card']]]]),
   });
-  expect(extend({}).masks).toEqual(customer.masks);
+  expect(extend({ mask: [] }).masks).toEqual(customer.masks);
+  expect(extend({}).masks).toEqual(extend({ mask: ['*'] }).masks);
   expect(extend({ mask: ['*'] }).masks?.state).toEqual([...customer.masks!.state, ['level']]);
   expect([...member.rules!.keys()]).toEqual(['loyalty-points-spent']);
   expect(extend({}).rules).toBeUndefined();
@@ -176,7 +177,7 @@ describe('from a copy of Ringfold with an earlier built-in customer', () => {
     const loaded = (await load({})).aggregate('customer');
     expect(loaded.initial).toEqual({ ...customer.initial, level: 0 });
     expect(loaded.eventTypes).toEqual(customer.eventTypes);
-    expect(loaded.masks).toEqual(customer.masks);
+    expect(loaded.masks).toEqual(extend({}).masks);
     expect([extend({}, earlier).stateVersion, loaded.stateVersion]).toEqual([1_000_001_001, 1_000_001_002]);
   });
 

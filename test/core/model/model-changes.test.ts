@@ -46,6 +46,7 @@ describe('the comparison of two models', () => {
     ['stage-changed stage-changed', 'one-step', { stages: ['a', 'b'] }, { stages: ['b', 'a'] }],
     ['stage-removed stage-added', 'one-step', { stages: ['a', 'b'] }, { stages: ['b', 'c'] }],
     ['masks-removed', 'one-step', { mask: ['home'] }, { mask: ['home.city'] }],
+    ['masks-removed', 'one-step', {}, { mask: [] }],
     ['masks-removed', 'one-step', { mask: [] }, { mask: [], ...withEvent({ mask: [] }) }],
   ])('finds %s: %s', (kinds, deployment, before, after) => {
     const found = compare(before, after);
@@ -56,6 +57,7 @@ describe('the comparison of two models', () => {
   const numbered = withEvent({ schema: z.object({ id: z.int().default(() => counter++) }) });
 
   it.each<[string, object, object]>([
+    ['no mask, which hides all', { mask: ['home'] }, {}],
     ['a wider mask', { mask: ['home.city'] }, { mask: ['home'] }],
     ['a longer retention', { retain }, { retain: { maxCount: 11 } }],
     ["a view's earlier version", { indexes: [1, 2] }, { indexes: [2] }],

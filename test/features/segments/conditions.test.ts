@@ -217,9 +217,11 @@ it("accepts 'contains' for a list of numbers", async () => {
   await expect(check(condition)).resolves.toBeUndefined();
 });
 
-it('a masked account may use an aggregate without masks, but no condition that the model cannot read', () => {
+it('a masked account may use neither an aggregate without masks, nor a condition that the model cannot read', () => {
   const viewer = maskedReaderOf('visits');
-  expect(refusalOf(viewer, parse({ state: 'count', aggregate: 'visits', gt: 1 }))).toBeUndefined();
+  expect(refusalOf(viewer, parse({ state: 'count', aggregate: 'visits', gt: 1 }))?.message).toContain(
+    'has no mask',
+  );
   expect(refusalOf(viewer, new RingfoldError('MODEL_OUTDATED', 'unreadable'))?.code).toBe(
     'PERMISSION_DENIED',
   );

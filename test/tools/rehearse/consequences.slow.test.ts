@@ -150,7 +150,7 @@ describe('what `rehearse` names beside the states', () => {
 
   it.each([
     // A node would refuse this model, which is a second warning.
-    ['mask', RUNNING.replace("mask: ['nick'],", ''), 2, 1],
+    ['mask', RUNNING.replace("mask: ['nick'],", 'mask: [],'), 2, 1],
     ['index', RUNNING.replace('export const byNick', 'const byNick'), 1, 9],
   ])('is a lost %s, also in the exit code', async (_, model, warnings, exitCode) => {
     expect(await rehearse(model)).toMatchObject({ different: 0, failing: 0, warnings, exitCode });

@@ -42,7 +42,9 @@ function meter(options: { mask?: string[]; retain?: { maxCount: number }; fails?
     initial: { last: '' },
     ...(retain && { retain }),
     ...(mask && { mask }),
-    events: { read: { schema: z.strictObject({ text: z.string() }), fold } },
+    events: {
+      read: { schema: z.strictObject({ text: z.string() }), ...(mask?.length === 0 && { mask }), fold },
+    },
   });
 }
 const read = (client: Client, ...texts: string[]) =>
@@ -218,7 +220,7 @@ it('has the members of segments, and erases a removed one even if the query does
 });
 
 it('follows the masks and rights of its account, and refuses another account', async () => {
-  const guarded = await startGuardedNode({ aggregates: [meter()] });
+  const guarded = await startGuardedNode({ aggregates: [meter({ mask: [] })] });
   onTestFinished(() => guarded.stop());
   const { directory, mirror } = await newMirror();
   await guarded.root.append('Qzid', registered('Qzname'));
@@ -246,7 +248,7 @@ it('follows the masks and rights of its account, and refuses another account', a
 it('follows a new mask and a corrected fold in the model', async () => {
   const place = { ephemeral: false, dataDir: await temporaryDirectory() };
   const { directory, mirror } = await newMirror();
-  const guarded = await startGuardedNode({ ...place, aggregates: [meter({ fails: true })] });
+  const guarded = await startGuardedNode({ ...place, aggregates: [meter({ fails: true, mask: [] })] });
   await read(guarded.root, 'Qzreading', 'bad');
   const token = await guarded.grant('analyst', { read: ['meter'], masked: true });
   const failed = await sqlAt(guarded.node.address, token).command([
@@ -258,7 +260,8 @@ it('follows a new mask and a corrected fold in the model', async () => {
   expect(failed.stderr).toContain("The fold fails for 1 stream, such as 'meter' of ana");
   await guarded.stop();
   for (const [aggregate, state, files] of [
-    [meter(), { last: 'bad' }, ['shop.duckdb']],
+    [meter({ mask: [] }), { last: 'bad' }, ['shop.duckdb']],
+    [meter(), null, []],
     [meter({ mask: ['last'] }), {}, []],
   ] as const) {
     const { node } = await startSqlNode({ ...place, aggregates: [aggregate] });

@@ -55,7 +55,8 @@ class ReadableAggregate(_Message):
     fingerprint: str
     max_count: int
     max_age_ms: int
-    def __init__(self, *, type: str | None = ..., fingerprint: str | None = ..., max_count: int | None = ..., max_age_ms: int | None = ...) -> None: ...
+    lacks_mask: bool
+    def __init__(self, *, type: str | None = ..., fingerprint: str | None = ..., max_count: int | None = ..., max_age_ms: int | None = ..., lacks_mask: bool | None = ...) -> None: ...
 
 class RouteNode(_Message):
     node_id: str
