@@ -117,7 +117,9 @@ export interface FoldedEvent {
   readonly metadata: Readonly<Record<string, unknown>>;
   readonly customerId: string;
   readonly revision: number;
+  /** A given time that is over five minutes past `recordedAtMs` is replaced by that, and kept in `statedAtMs`. */
   readonly occurredAtMs: number;
+  readonly statedAtMs?: number | undefined;
   /** True if the append gave `occurredAtMs`. Otherwise that is the time when the node accepted the event. */
   readonly isTimeGiven?: boolean;
   readonly recordedAtMs: number;

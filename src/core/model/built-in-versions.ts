@@ -8,7 +8,7 @@ export const BUILT_IN_STATE_VERSIONS_FROM = 1_000_000_000;
  * Raise this when a built-in fold changes and its state keeps its shape. Stored states are then folded again. A new
  * `stateVersion` would also mark every user's index as changed, and the models of a mixed cluster as different.
  */
-export const BUILT_IN_FOLDS_VERSION = 2;
+export const BUILT_IN_FOLDS_VERSION = 3;
 
 /** The last three digits of a stored state version are the built-in version. An extension's version precedes them. */
 const EXTENSION_VERSION_STEP = 1000;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { RingfoldError } from '../errors.js';
+import { asCounted } from '../event-time.js';
 import type { FoldedEvent } from './aggregate.js';
 import { foldFailed } from './fold-errors.js';
 import { NotJsonError, toJson } from './json.js';
@@ -19,7 +20,7 @@ export function foldEvent(events: KnownEvents, state: unknown, event: FoldedEven
   if (event.version > known.version) {
     throw modelOutdated(events, event, `knows it only up to version ${known.version}`);
   }
-  const current = event.version === known.version ? event : upcastEvent(events, known, event);
+  const current = asCounted(event.version === known.version ? event : upcastEvent(events, known, event));
   const { guard } = events;
   guard?.protect(state);
   let next: unknown;

@@ -182,7 +182,9 @@ function streamOf(aggregate: Aggregate, history: readonly TestEvent[], step: str
 }
 
 function timesOf(stream: SimulatedStream, event: TestEvent, place: string): EventTimes {
-  return { occurredAtMs: occurredAtMsOf(event, place), recordedAtMs: testTimeMs(stream.length) };
+  const occurredAtMs = occurredAtMsOf(event, place);
+  // A test's date is never in the future, however late it is.
+  return { occurredAtMs, recordedAtMs: Math.max(occurredAtMs ?? 0, testTimeMs(stream.length)) };
 }
 
 function checkRules(

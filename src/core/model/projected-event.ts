@@ -1,4 +1,5 @@
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
+import { countedAtMs } from '../event-time.js';
 import type { Aggregate } from './aggregate.js';
 import { PostponedCall } from './loop-guard.js';
 import type { ProjectedEvent } from './view-types.js';
@@ -30,6 +31,7 @@ class EventWithState implements ProjectedEvent {
   readonly customerId: string;
   readonly revision: number;
   readonly occurredAtMs: number;
+  readonly statedAtMs: number | undefined;
   readonly isTimeGiven: boolean | undefined;
   readonly recordedAtMs: number;
   readonly #isImported: boolean | undefined;
@@ -47,7 +49,8 @@ class EventWithState implements ProjectedEvent {
     this.metadata = deepFreeze(event.metadata);
     this.customerId = event.customerId;
     this.revision = event.revision;
-    this.occurredAtMs = event.occurredAtMs;
+    this.occurredAtMs = countedAtMs(event);
+    this.statedAtMs = this.occurredAtMs === event.occurredAtMs ? undefined : event.occurredAtMs;
     this.isTimeGiven = event.isTimeGiven;
     this.recordedAtMs = event.recordedAtMs;
     this.#isImported = event.isImported;

@@ -1,4 +1,5 @@
 import { shorten } from '../../lib/text/shorten.js';
+import { mayFollow } from '../event-time.js';
 import type { FoldedEvent } from '../model/aggregate.js';
 import { isOutdated } from '../model/is-outdated.js';
 import { ownField } from '../model/label-maps.js';
@@ -22,18 +23,30 @@ interface Event<Name extends CustomerEventName> extends FoldedEvent {
   readonly data: CustomerEventData<Name>;
 }
 
+/**
+ * A consent that is dated ahead counts as of its recording, but a withdrawal keeps its time. So a consent overrides a
+ * withdrawal only if it is later by the given times too, and a fast clock's earlier consent loses when it arrives late.
+ */
 export function consentGiven(state: CustomerState, event: Event<'consentGiven'>): CustomerState {
   const { occurredAtMs: atMs } = event;
   const known = ownField(state.consents, event.data.purpose);
   if (isOutdated(event, known?.givenAtMs)) return state;
-  const isWithdrawnSince = isOutdated(event, known?.withdrawnAtMs);
+  const isWithdrawnSince = isOutdated(asStated(event), known?.withdrawnAtMs);
   return withConsent(state, event, isWithdrawnSince ? { ...known, givenAtMs: atMs } : { givenAtMs: atMs });
 }
 
 export function consentWithdrawn(state: CustomerState, event: Event<'consentWithdrawn'>): CustomerState {
   const known = ownField(state.consents, event.data.purpose);
-  if (known && isOutdated(event, lastTouchedAtMs(known))) return state;
-  return withConsent(state, event, { ...known, withdrawnAtMs: event.occurredAtMs });
+  const stated = asStated(event);
+  const { givenAtMs, withdrawnAtMs } = known ?? {};
+  const isTooClose =
+    withdrawnAtMs === undefined && mayFollow(stated.occurredAtMs, givenAtMs ?? 0, event.recordedAtMs);
+  if (!isTooClose && isOutdated(stated, withdrawnAtMs ?? givenAtMs)) return state;
+  return withConsent(state, event, { ...known, withdrawnAtMs: stated.occurredAtMs });
+}
+
+function asStated(event: FoldedEvent): FoldedEvent {
+  return event.statedAtMs === undefined ? event : { ...event, occurredAtMs: event.statedAtMs };
 }
 
 function withConsent(
@@ -46,10 +59,6 @@ function withConsent(
   if (Object.keys(others).length >= CUSTOMER_STATE_LIMITS.purposesMax)
     return withLeftOut(state, 'consents', event.occurredAtMs);
   return changed(state, { consents: { ...others, [purpose]: consent } });
-}
-
-function lastTouchedAtMs({ givenAtMs, withdrawnAtMs }: Consent): number {
-  return withdrawnAtMs ?? givenAtMs ?? Number.NEGATIVE_INFINITY;
 }
 
 export function orderPlaced(state: CustomerState, event: Event<'orderPlaced'>): CustomerState {

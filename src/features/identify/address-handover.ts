@@ -15,6 +15,7 @@
  */
 
 import type { CallContext } from '../../core/customer-store.js';
+import { countedMs } from '../../core/event-time.js';
 import { customerHash } from '../../core/hash.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import {
@@ -79,7 +80,8 @@ export class AddressHandover {
     this.#request = request;
     this.#use = use;
     this.#address = { kind: EMAIL, value: use.address.value, spelling: use.address.spelling };
-    this.#atMs = request.asOfMs ?? request.occurredAtMs ?? Number.POSITIVE_INFINITY;
+    const atMs = request.asOfMs ?? request.occurredAtMs;
+    this.#atMs = atMs === undefined ? Number.POSITIVE_INFINITY : countedMs(atMs, services.clock.nowMs());
     this.#context = context;
   }
 

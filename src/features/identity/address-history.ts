@@ -2,6 +2,7 @@
 
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
+import { countedAtMs } from '../../core/event-time.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import {
@@ -52,7 +53,7 @@ async function historyOf(
   const standIns = new Set([isAddressId(customerId) ? normalEmail(customerId) : customerId]);
   let firstSale: Times | undefined;
   for await (const event of services.streams.events(customerId, customerAggregate, context)) {
-    const times = { atMs: event.occurredAtMs, recordedAtMs: event.recordedAtMs };
+    const times = { atMs: countedAtMs(event), recordedAtMs: event.recordedAtMs };
     const stored = addressIn(event);
     if (stored?.isStandIn) standIns.add(stored.address);
     else if (stored) changes.push({ address: stored.address, ...times });

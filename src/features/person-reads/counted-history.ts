@@ -5,6 +5,7 @@
  */
 
 import type { RecordedEvent } from '../../core/customer-store.js';
+import { asCounted } from '../../core/event-time.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { metadataOf } from '../../core/model/stored-json.js';
@@ -106,7 +107,7 @@ export class CountedEvents {
     let [folded, right] = [NO_ORDERS, NO_ORDERS];
     let last: RecordedEvent | undefined;
     yield this.visitorOf((event, stored) => {
-      const { type, occurredAtMs } = event;
+      const { type, occurredAtMs } = asCounted(event);
       const next = timesAfter(folded, {
         type,
         occurredAtMs,

@@ -1,5 +1,7 @@
 /** How the streams of a person's customers become one history. docs/reference/people.md states the rules. */
+
 import type { RecordedEvent } from '../../core/customer-store.js';
+import { asCounted } from '../../core/event-time.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { entryKindOf } from '../../core/shop/sales/report.js';
@@ -73,8 +75,10 @@ export function comparableTimes(earlier: readonly Occurrence[] = []) {
     return occurredAtMs < othersMs;
   };
   for (const event of earlier) isBehindOthers(event);
-  return <Event extends Occurrence & { readonly isTimeGiven?: boolean | undefined }>(event: Event): Event =>
-    isBehindOthers(event) && !event.isTimeGiven ? { ...event, isTimeGiven: true } : event;
+  return <Event extends Occurrence & Pick<RecordedEvent, 'recordedAtMs' | 'isTimeGiven'>>(
+    event: Event,
+  ): Event =>
+    isBehindOthers(asCounted(event)) && !event.isTimeGiven ? { ...event, isTimeGiven: true } : event;
 }
 
 type Occurrence = Pick<FoldedEvent, 'customerId' | 'occurredAtMs'>;

@@ -1,5 +1,6 @@
 import type { ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { countedAtMs } from '../../core/event-time.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
@@ -123,7 +124,7 @@ export class MergedHistory {
         for (const event of events) {
           if (stream.eventCount++ === 0) stream.firstRevision = event.revision;
           stream.kept?.push(event);
-          timesMs[at]!.push(event.occurredAtMs);
+          timesMs[at]!.push(countedAtMs(event));
           sizes[at]!.push(sizeOf(event));
           this.sizeBytes += sizeOf(event);
         }

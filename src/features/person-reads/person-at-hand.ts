@@ -3,9 +3,11 @@
  * rules, but without a call or a cache. A method throws `MissingFact` if it needs a stream that is not at hand, or if a
  * fold fails.
  */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CustomerAtHand } from '../../core/customer-at-hand.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
+import { countedAtMs } from '../../core/event-time.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasAuthorCode } from '../../core/model/built-in-versions.js';
 import { foldedEvent, parsedEvent } from '../../core/model/folded-event.js';
@@ -167,7 +169,7 @@ export class PersonAtHand {
     const known = this.#merged.get(aggregate);
     if (known !== undefined) return known;
     const streams = holderIds.toSorted().map((id) => this.events(id, aggregate.type));
-    const order = mergedOrder(streams.map((events) => events.map(({ occurredAtMs }) => occurredAtMs)));
+    const order = mergedOrder(streams.map((events) => events.map(countedAtMs)));
     const next = streams.map((events) => events.values());
     const merged = {
       events: Array.from(order, (at) => next[at]!.next().value!),

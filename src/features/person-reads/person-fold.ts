@@ -2,6 +2,7 @@
 
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { countedAtMs } from '../../core/event-time.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
@@ -52,7 +53,7 @@ export async function foldPerson(
   const add = (stored: RecordedEvent) => {
     const stream = record(streams, stored);
     for (const event of counted.eventsFor(stored)) {
-      stream.latestCountedMs = Math.max(stream.latestCountedMs, event.occurredAtMs);
+      stream.latestCountedMs = Math.max(stream.latestCountedMs, countedAtMs(event));
       try {
         state = aggregate.fold(state, comparable(foldedEvent(event)));
       } catch (thrown) {
@@ -107,7 +108,8 @@ export async function canContinue(earlier: PersonFold, added: MergedHistory): Pr
 }
 
 function record(streams: Map<string, FoldedStream>, event: RecordedEvent): FoldedStream {
-  const { customerId, occurredAtMs } = event;
+  const { customerId } = event;
+  const occurredAtMs = countedAtMs(event);
   let stream = streams.get(customerId);
   if (stream === undefined) {
     stream = {

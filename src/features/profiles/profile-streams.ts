@@ -1,6 +1,7 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { asCounted } from '../../core/event-time.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { metadataOf } from '../../core/model/stored-json.js';
@@ -13,7 +14,7 @@ import {
   timesOf,
 } from '../../core/shop/profile/change.js';
 import type { StoredProfile } from '../../core/shop/profile/facts.js';
-import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
+import { PROFILE_TYPES, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import { overriddenFacts, overriddenTimes } from '../../core/shop/profile/restate.js';
 import { hasTagEvents, TAG_EVENTS, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
@@ -113,7 +114,10 @@ export class ProfileStreams {
     return snapshots.filter((snapshot) => snapshot !== undefined);
   }
 
-  /** Reads a customer's events of the given types, except billing names. Unlike the state, they show which source has set a value. */
+  /**
+   * Reads a customer's events of the given types, except billing names, with the times that the state has. Unlike the
+   * state, they show which source has set a value.
+   */
   async eventsOf(
     customerId: string,
     types: readonly string[],
@@ -130,7 +134,11 @@ export class ProfileStreams {
     const found = [];
     for await (const { events } of this.#parts.calls.read({ ...all, ...LINEARIZABLE }, context))
       for (const event of events.filter(({ type }) => types.includes(type)))
-        found.push({ ...event, data: parseJsonBytes(event.data), metadata: metadataOf(event) });
+        found.push({
+          ...(event.type === WITHDRAWN ? event : asCounted(event)),
+          data: parseJsonBytes(event.data),
+          metadata: metadataOf(event),
+        });
     return found.filter((event) => !isBillingName(event));
   }
 

@@ -1,11 +1,13 @@
 import type { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
+import { countedMs, isAhead } from '../../core/event-time.js';
 import { compiledSchema } from '../../core/model/compiled-schema.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
 import { buyerNames } from '../../core/shop/buyer-emails.js';
 import { ORDER_ITEMS_MAX } from '../../core/shop/customer-events.js';
 import { CUSTOMER_STATE_LIMITS } from '../../core/shop/customer-state.js';
 import type { IdentifyRequest } from '../../core/shop/people.js';
+import { hasTimeAhead } from '../../core/shop/profile/counted-times.js';
 import type { ProfileStatement } from '../../core/shop/profile/decide.js';
 import type { UnusableFields } from '../../core/shop/profile/fields.js';
 import { LIST_FIELD } from '../../core/shop/profile/lists/list-row.js';
@@ -19,16 +21,11 @@ import { checkWholeCharacters, InexactJsonError } from '../../lib/json/exact-jso
 import { jsonPath } from '../../lib/json/json-path.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { similarName } from '../../lib/text/similar-name.js';
-import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
+import { MomentError, parseMoment } from '../../lib/time/moment.js';
 import { presumedKind } from '../identity/customer-identities.js';
 import { withUsableSideFields } from './clean-optional-fields.js';
 import { orderSchema, paymentSchema, profileSchema, refundSchema, reportSchema } from './report-schema.js';
 
-/**
- * A report from the future would outrank every report until then.
- * @limit shop Time by which a report's times may be ahead of the node's clock. `INVALID_ARGUMENT`.
- */
-export const CLOCK_SKEW_MS_MAX = 300_000;
 /** Traits in one report. Past this limit, the call fails with `INVALID_ARGUMENT`. */
 const REPORTED_TRAITS_MAX = 10_000;
 const SHOWN_LENGTH_MAX = 100;
@@ -55,6 +52,8 @@ export type CheckedReport = (
   readonly customer: IdentifyRequest;
   readonly unusable: UnusableFields;
   readonly isHistory: boolean | undefined;
+  /** One of its times lies in the future. */
+  readonly isAhead: boolean;
 };
 
 /**
@@ -126,7 +125,8 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport | { rea
       isPassive: registeredAtMs === undefined,
       ...(!customerId && addressUseOf(statement)),
     };
-    return { source, import: data.import, statement, customer, unusable, isHistory };
+    const isAhead = hasTimeAhead(statement, nowMs);
+    return { source, import: data.import, statement, customer, unusable, isHistory, isAhead };
   }
   const { sale, atMs } = saleOf(data, nowMs);
   const customer = {
@@ -134,7 +134,8 @@ export function checkReport(json: unknown, nowMs: number): CheckedReport | { rea
     occurredAtMs: atMs ?? UNDATED_AT_MS,
     isPassive: Boolean(refund) || atMs === undefined,
   };
-  return { sale, gone, customer, unusable, isHistory };
+  const latestMs = Math.max(checkedTime(data.asOf!, 'asOf'), atMs ?? 0);
+  return { sale, gone, customer, unusable, isHistory, isAhead: isAhead(latestMs, nowMs) };
 }
 
 function goneOrderOf(report: ParsedReport, nowMs: number): GoneOrder {
@@ -146,11 +147,10 @@ function goneOrderOf(report: ParsedReport, nowMs: number): GoneOrder {
   return {
     source,
     shop: shop ?? undefined,
-    asOfMs: checkedTime(asOf, 'asOf', nowMs),
+    asOfMs: countedMs(checkedTime(asOf, 'asOf'), nowMs),
     orderId: id,
     reference,
-    // A file in the shop's time zone may have times that seem to be in the future.
-    placedAtMs: optionalTime(placedAt, 'gone.placedAt', Number.POSITIVE_INFINITY),
+    placedAtMs: optionalTime(placedAt, 'gone.placedAt'),
   };
 }
 
@@ -175,12 +175,12 @@ function statementOf(
     profile,
     consents: Object.entries(consents ?? {}).map(([purpose, consent]) => {
       if (typeof consent === 'boolean') return { purpose, isGiven: consent };
-      const atMs = optionalTime(consent.at, `profile.consents.${purpose}.at`, nowMs);
+      const atMs = optionalTime(consent.at, `profile.consents.${purpose}.at`);
       return { purpose, isGiven: consent.given, atMs, evidence: consent.source ?? undefined };
     }),
-    asOfMs: optionalTime(asOf, 'asOf', nowMs) ?? nowMs,
+    asOfMs: optionalTime(asOf, 'asOf') ?? nowMs,
     isDated: asOf != null,
-    registeredAtMs: optionalTime(registeredAt, 'profile.registeredAt', nowMs),
+    registeredAtMs: optionalTime(registeredAt, 'profile.registeredAt'),
   };
 }
 
@@ -189,21 +189,20 @@ function saleOf(
   nowMs: number,
 ): { sale: SaleReport; atMs: number | undefined } {
   if (asOf == null) throw invalid('asOf', 'is missing');
-  const timeOf = (text: string | null | undefined, path: string) => optionalTime(text, path, nowMs);
-  const origin = { source, shop: shop ?? undefined, asOfMs: checkedTime(asOf, 'asOf', nowMs) };
+  const origin = { source, shop: shop ?? undefined, asOfMs: countedMs(checkedTime(asOf, 'asOf'), nowMs) };
   if (order) {
-    const placedAtMs = timeOf(order.placedAt, 'order.placedAt');
-    const cancelledAtMs = timeOf(order.cancelledAt, 'order.cancelledAt');
+    const placedAtMs = optionalTime(order.placedAt, 'order.placedAt');
+    const cancelledAtMs = optionalTime(order.cancelledAt, 'order.cancelledAt');
     return {
       sale: { order: { placedAtMs, cancelledAtMs, ...withoutNulls(order) }, ...origin },
       atMs: placedAtMs,
     };
   }
   if (payment) {
-    const paidAtMs = timeOf(payment.paidAt, 'payment.paidAt');
+    const paidAtMs = optionalTime(payment.paidAt, 'payment.paidAt');
     return { sale: { payment: { paidAtMs, ...withoutNulls(payment) }, ...origin }, atMs: paidAtMs };
   }
-  const refundedAtMs = timeOf(refund!.refundedAt, 'refund.refundedAt');
+  const refundedAtMs = optionalTime(refund!.refundedAt, 'refund.refundedAt');
   return { sale: { refund: { refundedAtMs, ...withoutNulls(refund!) }, ...origin }, atMs: refundedAtMs };
 }
 
@@ -220,22 +219,16 @@ function checkCharacters(report: object): void {
   }
 }
 
-function optionalTime(text: string | null | undefined, path: string, nowMs: number): number | undefined {
-  return text == null ? undefined : checkedTime(text, path, nowMs);
+function optionalTime(text: string | null | undefined, path: string): number | undefined {
+  return text == null ? undefined : checkedTime(text, path);
 }
 
-function checkedTime(text: string, path: string, nowMs: number): number {
-  let atMs: number;
+function checkedTime(text: string, path: string): number {
   try {
-    atMs = parseMoment(text).getTime();
+    return parseMoment(text).getTime();
   } catch (thrown) {
     throw thrown instanceof MomentError ? invalid(path, thrown.message) : thrown;
   }
-  if (atMs <= nowMs + CLOCK_SKEW_MS_MAX) return atMs;
-  throw invalid(
-    path,
-    `is in the future: the node's time is ${momentText(nowMs)}; check the time zone and the clock`,
-  );
 }
 
 /**

@@ -1,9 +1,11 @@
 /** Finds the customers that the report of a profile is about, and stores it. */
+
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isRuleError, withOutcome } from '../../core/model/rule-errors.js';
 import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import { channelOf } from '../../core/shop/profile/address-opt-outs.js';
+import { withCountedTimes } from '../../core/shop/profile/counted-times.js';
 import {
   type ProfileDecision,
   type ProfileStatement,
@@ -40,11 +42,13 @@ interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
  */
 export async function reportProfile(
   parts: SalesParts,
-  checked: ReportedProfile,
+  reported: ReportedProfile,
   customer: IdentifyRequest,
   context: CallContext,
 ): Promise<NodeReportResult> {
-  const { source, statement, import: imported } = checked;
+  const statement = withCountedTimes(reported.statement, parts.clock.nowMs());
+  const checked = { ...reported, statement };
+  const { source, import: imported } = checked;
   if (imported?.address) return await reportAtAddress(parts, checked, customer.customerId!, context);
   const write = (addressed: Addressed) =>
     imported === undefined ? store(parts, addressed, context) : storeRow(parts, addressed, imported, context);

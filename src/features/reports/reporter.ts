@@ -129,7 +129,8 @@ export class Reporter {
     const context = new InnerContext(caller, caller.place, isHistory);
     const withWarnings = (result: NodeReportResult, ageMs: number) => {
       const old = isUndeclaredHistory(ageMs, this.#parts, context) ? [OLD_FACT] : [];
-      return { ...result, warnings: [...result.warnings, ...leftOutWarning(unusable), ...old] };
+      const ahead = checked.isAhead ? [{ code: 'time-ahead', message: SALE_WARNINGS['time-ahead'] }] : [];
+      return { ...result, warnings: [...result.warnings, ...leftOutWarning(unusable), ...ahead, ...old] };
     };
     if ('sale' in checked) {
       const sale = withReference(reportOf(checked.sale, this.#parts.digest), checked.gone?.reference);

@@ -27,6 +27,8 @@ export const SALE_WARNINGS = {
     'Other customers may have this email address and keep their consent, because the built-in index `email` is missing or lists too many. Withdraw it by customerId.',
   'before-removal':
     'The person was removed, and has come back since. What the report dates before the removal is left out, except for withdrawals.',
+  'time-ahead':
+    "A time in the report is over five minutes ahead of the node's clock, so it counts as of the report's arrival. Check the sender's time zone and clock.",
   'was-removed':
     'This customer was removed before, and the report has brought it back. To keep old orders out, remove the person instead of the customer.',
 } as const;

@@ -249,7 +249,9 @@ export function isInEffect(segment: Definition | undefined, condition: string): 
 /** Checkpoints store this value, and another one builds all segments again. So the constant `true` must stay. */
 function modelFingerprintOf(model: Model, followsCode: boolean): string {
   const outline = outlineOf(model).map((one) => (followsCode ? one : { ...one, codeFingerprint: undefined }));
-  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outline), true, BUILT_IN_FOLDS_VERSION);
+  // While nodes of the previous release run, each change of a leader would otherwise build the segments again.
+  const foldsVersion = followsCode ? BUILT_IN_FOLDS_VERSION : 2;
+  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outline), true, foldsVersion);
 }
 
 function checkName(name: string): void {

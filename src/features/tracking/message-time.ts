@@ -1,6 +1,5 @@
 import { MomentError, parseMoment } from '../../lib/time/moment.js';
 import { Rejection } from '../write-keys/rejections.js';
-import { TRACKING_LIMITS } from '../write-keys/tracking-limits.js';
 import { CLOCK_CORRECTED, CLOCK_DOUBTED, type Warning } from './warnings.js';
 
 /** Times before this year are not accepted, because a clock that was never set begins in 1970 or 1980. */
@@ -53,13 +52,11 @@ export function timeOf(
   const isFinal = skewMs === 0 || (timestamp != null && originalTimestamp != null);
   const isShifted = !isFinal && (isBrowser || !isPlausible(statedAtMs, arrival));
   const correctedMs = isShifted ? statedAtMs + skewMs : statedAtMs;
-  if (correctedMs < EARLIEST_MS || correctedMs > receivedAtMs + TRACKING_LIMITS.aheadMsMax) {
-    const when = correctedMs < EARLIEST_MS ? `before ${EARLIEST_YEAR}` : 'more than a day ahead';
+  if (correctedMs < EARLIEST_MS)
     throw new Rejection(
       'bad-time',
-      `timestamp is ${when}; set the sender's clock, or send sentAt from the same clock`,
+      `timestamp is before ${EARLIEST_YEAR}; set the sender's clock, or send sentAt from the same clock`,
     );
-  }
   // Cap the time at the arrival. The latest statement wins, so a future time would hide every change until then.
   const time = {
     occurredAtMs: Math.min(correctedMs, receivedAtMs),

@@ -39,10 +39,6 @@ export const TRACKING_LIMITS = {
    */
   storingMsMax: 8000,
   /**
-   * Time by which a message's timestamp may be in the future. Past this limit, the message is rejected as `bad-time`.
-   */
-  aheadMsMax: 24 * 60 * 60_000,
-  /**
    * Time for which a node caches the customer of a `userId` and `anonymousId`. Past this limit, the node looks the
    * customer up again.
    */

@@ -1,5 +1,6 @@
 import { decodeCommit } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
+import { countedMs } from '../../core/event-time.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { metadataOf } from '../../core/model/stored-json.js';
@@ -231,7 +232,7 @@ export class StreamFold {
       while (this.#doneCount < events.length) {
         const event = events[this.#doneCount++]!;
         const { occurredByMs } = this.target;
-        if (occurredByMs === undefined || event.occurredAtMs <= occurredByMs)
+        if (occurredByMs === undefined || countedMs(event.occurredAtMs, recordedAtMs) <= occurredByMs)
           this.#foldEvent(event, recordedAtMs);
         this.nextRevision++;
         if (this.nextRevision > this.target.lastRevision) return true;

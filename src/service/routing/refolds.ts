@@ -11,6 +11,7 @@ import type {
   GetResult,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { countedAtMs } from '../../core/event-time.js';
 import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
@@ -103,7 +104,7 @@ export class Refolds implements Pick<Calls, 'get' | 'explain'> {
         continue;
       }
       for (const event of part.events) {
-        if (event.occurredAtMs > occurredByMs) continue;
+        if (countedAtMs(event) > occurredByMs) continue;
         state = aggregate.fold(state, foldedEvent(event));
         last = event;
         if (slices.isOver) await slices.next();

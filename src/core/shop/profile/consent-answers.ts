@@ -5,6 +5,7 @@
  * Sources do not hear of each other: a shop's export still shows a consent after an opt-out in the mail tool. If the
  * latest statement won, each import would subscribe the customer again.
  */
+import { isAhead } from '../../event-time.js';
 import { ownField } from '../../model/label-maps.js';
 import { hashedKey, type StatedTimes, type StoredFact, type StoredProfile, storedFact } from './facts.js';
 
@@ -85,11 +86,15 @@ export function inForce(candidates: readonly Answer[], all = candidates): Answer
 export function consentRecordOf(stored: StoredProfile, purpose: string): ConsentRecord {
   const fact = storedFact(stored, { kind: 'consents', name: purpose });
   const markKey = markKeyOf(purpose);
+  const { givenAtMs } = ownField(stored.state?.consents ?? {}, purpose) ?? {};
   const answers = Object.keys(stored.times)
     .filter((key) => key !== markKey && key.startsWith(markKey))
     .map((key) => {
       const [source = '', account = '', kind] = key.slice(markKey.length).split(':');
-      return { source, account, kind: kind as AnswerKind, atMs: stored.times[key]![1] };
+      const atMs = stored.times[key]![1];
+      // Before level 13, the copy of an appended consent kept a date in the future.
+      const isCopy = source === '' && kind === 'yes' && givenAtMs !== undefined && isAhead(atMs, givenAtMs);
+      return { source, account, kind: kind as AnswerKind, atMs: isCopy ? givenAtMs : atMs };
     });
   const [mark, markedAtMs] = stored.times[markKey] ?? [];
   const isMarked = markedAtMs === fact.eventAtMs && mark === markOf({ fact, answers });
@@ -100,23 +105,22 @@ export function consentRecordOf(stored: StoredProfile, purpose: string): Consent
   // A forgotten yes may have been a repeat, so it must not override a withdrawal.
   const kindOfYes = isMarked ? 'listed-yes' : fact.isStated ? 'plain-yes' : 'yes';
   const kind = fact.value ? kindOfYes : 'no';
-  // An append without a time also ends a consent that a fast clock has dated in the future.
-  const { givenAtMs = fact.statedAtMs } = ownField(stored.state?.consents ?? {}, purpose)!;
-  const atMs = Math.max(fact.statedAtMs, givenAtMs);
+  // A withdrawal also ends a consent that a fast clock has dated a little after it.
+  const atMs = Math.max(fact.statedAtMs, givenAtMs ?? fact.statedAtMs);
   return { fact, answers: [...answers, { ...originOf(undefined), kind, atMs }] };
 }
 
-/** Returns the entries that `$profile` lacks for a record. */
+/** Returns the entries of `$profile` that differ from a record, which has all of its customer's answers. */
 export function consentTimes(stored: StoredProfile, record: ConsentRecord): StatedTimes {
   const { name, eventAtMs } = record.fact;
   const markKey = markKeyOf(name);
   const times: Record<string, StatedTimes[string]> = {};
   for (const { source, account, kind, atMs } of record.answers) {
     const key = `${markKey}${source}:${account}:${kind}`;
-    const known = times[key] ?? stored.times[key];
     // The first number is unused. It is not null, because a full `$profile` forgets such entries first.
-    if (known === undefined || atMs > known[1]) times[key] = [0, atMs];
+    times[key] = [0, Math.max(atMs, times[key]?.[1] ?? atMs)];
   }
+  for (const [key, [, atMs]] of Object.entries(times)) if (stored.times[key]?.[1] === atMs) delete times[key];
   const [mark, markedAtMs] = stored.times[markKey] ?? [];
   if (eventAtMs !== null && (mark !== markOf(record) || markedAtMs !== eventAtMs))
     times[markKey] = [markOf(record), eventAtMs];

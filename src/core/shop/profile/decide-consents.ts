@@ -5,6 +5,7 @@
  *
  * A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
  */
+import { isAhead, mayFollow } from '../../event-time.js';
 import { CUSTOMER_STATE_LIMITS } from '../customer-state.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
 import {
@@ -14,6 +15,7 @@ import {
   consentRecordOf,
   consentTimes,
   inForce,
+  isSameSource,
   isWithdrawal,
   isYes,
   latestMs,
@@ -37,8 +39,9 @@ export interface ConsentCase {
 export function consentCases(
   stored: StoredProfile,
   linked: readonly StoredProfile[],
-  { consents, consentSource, optOuts = [], asOfMs, isDated }: ProfileStatement,
+  statement: ProfileStatement,
 ): ConsentCase[] {
+  const { consents, optOuts = [] } = statement;
   const known = (purpose: string) => {
     const own = consentRecordOf(stored, purpose);
     const earlier = [...own.answers, ...linked.flatMap((one) => consentRecordOf(one, purpose).answers)];
@@ -53,13 +56,22 @@ export function consentCases(
   const stated = consents.map((consent): ConsentCase => {
     const { own, earlier, inherited } = known(consent.purpose);
     const added = inherited ? [inherited] : [];
-    const opposedAtMs = latestMs([...earlier, ...added].filter((other) => isYes(other) !== consent.isGiven));
-    const atMs = consent.atMs ?? (isDated ? asOfMs : Math.max(asOfMs, opposedAtMs + 1));
+    const answer = answerOf(consent, statement, [...earlier, ...added]);
+    // A source's no that is dated ahead came before its yes, if the yes has a later date or none.
+    const untilMs = consent.aheadAtMs ?? (statement.isDated || consent.atMs !== undefined ? 0 : Infinity);
+    const ordered = (other: Answer) =>
+      isYes(answer) &&
+      !isYes(other) &&
+      isSameSource(answer, other) &&
+      other.atMs >= answer.atMs &&
+      other.atMs < untilMs
+        ? { ...other, atMs: answer.atMs - 1 }
+        : other;
     return {
-      answer: { ...originOf(consentSource), kind: kindOf(consent), atMs },
+      answer,
       evidence: consent.evidence,
-      own: { ...own, answers: [...own.answers, ...added] },
-      earlier: [...earlier, ...added],
+      own: { ...own, answers: [...own.answers.map(ordered), ...added] },
+      earlier: [...own.answers.map(ordered), ...earlier.slice(own.answers.length), ...added],
       inherited,
     };
   });
@@ -70,6 +82,23 @@ export function consentCases(
     return isEnded ? { answer: inherited, evidence: undefined, own, earlier, inherited } : [];
   });
   return [...stated, ...ended];
+}
+
+function answerOf(
+  consent: StatedConsent,
+  { consentSource, asOfMs, isDated, receivedAtMs = asOfMs }: ProfileStatement,
+  earlier: readonly Answer[],
+): Answer {
+  // No answer is dated past one that lies in the future, or it would outrank every opt-out until then.
+  const opposedAtMs = latestMs(
+    earlier.filter((other) => isYes(other) !== consent.isGiven && !isAhead(other.atMs, receivedAtMs)),
+  );
+  const atMs = consent.atMs ?? (isDated ? asOfMs : Math.max(asOfMs, opposedAtMs + 1));
+  return {
+    ...originOf(consent.aheadAtMs === null ? undefined : consentSource),
+    kind: kindOf(consent),
+    atMs: !consent.isGiven && mayFollow(atMs, opposedAtMs, receivedAtMs) ? opposedAtMs : atMs,
+  };
 }
 
 function kindOf({ isGiven, atMs, basis }: StatedConsent): AnswerKind {

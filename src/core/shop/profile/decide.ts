@@ -69,6 +69,8 @@ export interface ProfileStatement {
   readonly emailAsOfMs?: number | undefined;
   /** If false, `asOfMs` is the time of arrival, and the statement overrides whatever is stored. */
   readonly isDated: boolean;
+  /** Set by `withCountedTimes`. */
+  readonly receivedAtMs?: number | undefined;
   /** Registers a customer who was never registered or closed, or corrects a later registration. */
   readonly registeredAtMs?: number | undefined;
   /** Says which of an account's records is newer, for sources whose `asOfMs` cannot. It applies to contact data only. */
@@ -88,6 +90,8 @@ export interface StatedConsent {
   readonly evidence?: string | undefined;
   /** In a dated list or a webhook: whether the answer has a date of its own, or the customer has never answered. */
   readonly basis?: 'dated' | 'undated' | 'unasked' | undefined;
+  /** The date of a consent that was dated ahead. Null if it cannot be compared with other dates of its source. */
+  readonly aheadAtMs?: number | null | undefined;
 }
 
 export interface ProfilePolicy {

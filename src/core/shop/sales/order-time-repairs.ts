@@ -1,3 +1,4 @@
+import { asCounted, countedAtMs, countedMs } from '../../event-time.js';
 import {
   areSameTimes,
   NO_ORDERS,
@@ -36,7 +37,7 @@ export class OrderTimeRepairs {
   }
 
   add(event: SaleEvent, entry: LedgerEntry): void {
-    this.#folded = timesAfter(this.#folded, event);
+    this.#folded = timesAfter(this.#folded, asCounted(event));
     if (event.type === 'order-voided' || statedTimesOf(event) !== undefined) this.#unchecked.push(entry);
   }
 
@@ -57,7 +58,8 @@ export class OrderTimeRepairs {
     if (owner === undefined) return undefined;
     let folded = this.#folded;
     let right = this.#remainingTimes(voids);
-    for (const { type, occurredAtMs = nowMs } of events) {
+    for (const { type, occurredAtMs: statedAtMs = nowMs } of events) {
+      const occurredAtMs = countedMs(statedAtMs, nowMs);
       folded = timesAfter(folded, { type, occurredAtMs, metadata: {} });
       if (type === 'order-placed') right = withOrderAt(right, occurredAtMs);
     }
@@ -88,7 +90,7 @@ export class OrderTimeRepairs {
     let times = NO_ORDERS;
     for (const { events } of this.#index.all)
       for (const event of events)
-        if (event.type === 'order-placed' && !isVoided(event)) times = withOrderAt(times, event.occurredAtMs);
+        if (event.type === 'order-placed' && !isVoided(event)) times = withOrderAt(times, countedAtMs(event));
     return times;
   }
 }

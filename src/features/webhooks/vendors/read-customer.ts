@@ -18,18 +18,13 @@ import type { DeliveryWrite, Meaning } from './delivery.js';
 import { type Content, type Payload, textIn } from './envelope.js';
 
 /** Reads a customer as a row of a dated list. Notes are no part of a statement, so only an import stores them. */
-export function readCustomer(
-  record: DeliveredRecord,
-  asOfMs: number,
-  nowMs: number,
-  content: Content,
-): Meaning {
+export function readCustomer(record: DeliveredRecord, asOfMs: number, content: Content): Meaning {
   return record.map((customerId, keyed) => {
     const events = keyed.map(plainEvent);
     const row = listCellsOf(record.cells, record.chosen.mapping);
     const registration = events.find(({ type }) => type === 'registered')!;
     const statement = {
-      consents: consentsOf(events, row, nowMs),
+      consents: consentsOf(events, row),
       consentSource: consentSourceOf(record, customerId),
       // Date a creation a millisecond earlier, so that a change in the same second wins. Vendors send whole seconds.
       asOfMs: content.isCreation ? asOfMs - 1 : asOfMs,
@@ -102,12 +97,7 @@ function previousContactOf(
  * Reads a webhook about added or removed tags. The record has only the customer's number and the tags that have
  * changed. It does not bring a removed person back.
  */
-export function readTagChange(
-  record: DeliveredRecord,
-  asOfMs: number,
-  _nowMs: number,
-  { kind }: Content,
-): Meaning {
+export function readTagChange(record: DeliveredRecord, asOfMs: number, { kind }: Content): Meaning {
   if (record.person('').number === '') throw new BadLine('it names no customer');
   return record.map((customerId, keyed) => {
     const tags = tagsOf(record, kind === 'tags-added' ? 'added' : 'removed', customerId, keyed);
@@ -148,13 +138,9 @@ function tagsOf(
 }
 
 /** A consent states only the phone number that it is given for, and does not bring a removed person back. */
-export function readConsent(record: DeliveredRecord, asOfMs: number, nowMs: number): Meaning {
+export function readConsent(record: DeliveredRecord, asOfMs: number): Meaning {
   return record.map((customerId, events) => {
-    const consents = consentsOf(
-      events.map(plainEvent),
-      listCellsOf(record.cells, record.chosen.mapping),
-      nowMs,
-    );
+    const consents = consentsOf(events.map(plainEvent), listCellsOf(record.cells, record.chosen.mapping));
     const customer = { ...record.customer(customerId, []), occurredAtMs: asOfMs };
     const optOutPhone = record.person(customerId).phone || undefined;
     const contact = optOutPhone && consents.some(({ isGiven }) => isGiven) ? { phone: optOutPhone } : {};

@@ -4,6 +4,7 @@
  * import of that vendor's files, so a webhook and a file agree about one record.
  */
 
+import { countedMs } from '../../../core/event-time.js';
 import { VENDORS, type VendorName, type VendorWebhooks } from '../../../core/shop/vendors.js';
 import { shorten } from '../../../lib/text/shorten.js';
 import { timeZone } from '../../../lib/time/time-zone.js';
@@ -11,7 +12,6 @@ import { BadLine } from '../../../sources/bad-line.js';
 import { DateError, parseDate } from '../../../sources/dates.js';
 import { parseRecord, withLongNumbersQuoted } from '../../../sources/json-record.js';
 import { readyMappings } from '../../../sources/ready/index.js';
-import { CLOCK_SKEW_MS_MAX } from '../../reports/check-report.js';
 import type { DeliverySource } from '../../write-keys/webhook-key.js';
 import { DeliveredRecord } from './delivered-record.js';
 import type { Delivery, Meaning, Reading } from './delivery.js';
@@ -118,7 +118,7 @@ function readContent(source: DeliverySource, envelope: Envelope, content: Conten
   const record = new DeliveredRecord(source, content.object, chosen, content.site);
   if (content.kind === 'deletion') return readDeletion(record);
   if (content.kind === 'deleted-order') return readDeletedOrder(record);
-  return READERS[content.kind](record, asOfMsOf(content, nowMs) + (content.laterMs ?? 0), nowMs, content);
+  return READERS[content.kind](record, asOfMsOf(content, nowMs) + (content.laterMs ?? 0), content);
 }
 
 function wrongVersion({ version, versionAdvice }: Envelope, fault: string): Meaning {
@@ -127,13 +127,10 @@ function wrongVersion({ version, versionAdvice }: Envelope, fault: string): Mean
 }
 
 function asOfMsOf({ asOf }: Content, nowMs: number): number {
-  const fault = (reason: string) => new BadLine(`its time "${shown(asOf)}" ${reason}`);
   try {
-    const asOfMs = parseDate(textIn(asOf), { zone: UTC }).getTime();
-    if (asOfMs > nowMs + CLOCK_SKEW_MS_MAX) throw fault('is in the future. Check the clocks');
-    return asOfMs;
+    return countedMs(parseDate(textIn(asOf), { zone: UTC }).getTime(), nowMs);
   } catch (thrown) {
-    throw thrown instanceof DateError ? fault('is no time') : thrown;
+    throw thrown instanceof DateError ? new BadLine(`its time "${shown(asOf)}" is no time`) : thrown;
   }
 }
 

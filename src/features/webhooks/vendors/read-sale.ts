@@ -70,12 +70,7 @@ function saleReportOf(record: DeliveredRecord, events: readonly KeyedEvent[], as
 }
 
 /** A lost dispute is a refund with an id of its own. The charge's `amount_refunded` never includes it. */
-export function readDispute(
-  record: DeliveredRecord,
-  asOfMs: number,
-  _nowMs: number,
-  { object }: Content,
-): Meaning {
+export function readDispute(record: DeliveredRecord, asOfMs: number, { object }: Content): Meaning {
   const status = preventionOutcomeOf(object) ?? record.cells.text('status');
   if (status === 'prevented')
     return {
@@ -93,12 +88,7 @@ export function readDispute(
  * Reads a refund only if it has failed. The charge's own webhooks carry the sum of its refunds, but none is sent after
  * a failure.
  */
-export function readRefund(
-  record: DeliveredRecord,
-  asOfMs: number,
-  _nowMs: number,
-  { previous }: Content,
-): Meaning {
+export function readRefund(record: DeliveredRecord, asOfMs: number, { previous }: Content): Meaning {
   // A later change of a failed refund does not have the time of the failure.
   const hasFailed =
     ['failed', 'canceled'].includes(record.cells.text('status')) && (!previous || 'status' in previous);

@@ -1,7 +1,7 @@
+import { CLOCK_SKEW_MS_MAX } from '../../../core/event-time.js';
 import type { NumberedAppend } from '../imported-append.js';
 
 const CUSTOMERS_REMEMBERED_MAX = 100_000;
-const DAY_MS = 24 * 60 * 60_000;
 
 /** Detects events that are older than earlier lines of their customer, and events in the future. */
 export class TimeOrder {
@@ -15,7 +15,7 @@ export class TimeOrder {
   readonly #futureFromMs: number;
 
   constructor(nowMs: number) {
-    this.#futureFromMs = nowMs + DAY_MS;
+    this.#futureFromMs = nowMs + CLOCK_SKEW_MS_MAX;
   }
 
   /** @param isMapped whether it comes from a table or an API, which often list the newest first */

@@ -55,7 +55,7 @@ export function warningsOf({
           ? ' If a column numbers the events, name it as "revision" in the mapping.'
           : ''),
     future &&
-      `${counted(futureCount, 'event')} have a time in the future, first in line ${future.lineNumber} (${future.customerId}).`,
+      `${counted(futureCount, 'event')} have a time in the future, first in line ${future.lineNumber} (${future.customerId}). They count as of now. If that is wrong, check --time-zone.`,
     removedEvents > 0 &&
       !isRemovalExpected &&
       `${counted(removedEvents, 'event')} skipped, because these customers were removed: ${removedCustomers}. ` +

@@ -223,7 +223,7 @@ export class OptOuts {
     const { row } = append;
     const events = rowEventsOf(append);
     const stated = new Set(events.filter(({ type }) => type === WITHDRAWN).map(purposeOf));
-    return consentsOf(events, row ?? { refusals: new Map(), refusedAtMs: new Map() }, Date.now())
+    return consentsOf(events, row ?? { refusals: new Map(), refusedAtMs: new Map() })
       .filter(({ isGiven, basis }) => !isGiven && basis !== 'unasked')
       .map(({ purpose, atMs = UNDATED_AT_MS }) => ({
         purpose: usablePurpose(purpose),

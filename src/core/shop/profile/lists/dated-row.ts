@@ -29,12 +29,7 @@ import { type ComparedRow, noDifference, type RowDifference } from './row-differ
 import { rereadTraits, traitsIn } from './trait-difference.js';
 
 /** @param statesTags whether the node decides on tags. Otherwise they follow the rules for undated lists. */
-export function compareDatedRow(
-  compared: ComparedRow,
-  asOfMs: number,
-  nowMs: number,
-  statesTags: boolean,
-): RowDifference {
+export function compareDatedRow(compared: ComparedRow, asOfMs: number, statesTags: boolean): RowDifference {
   const { events, row, history, onChange } = compared;
   const difference = noDifference();
   const registration = events.find(({ type }) => type === 'registered');
@@ -44,7 +39,7 @@ export function compareDatedRow(
   compareUnlessOlder(stated ? [compareNotes] : [compareTags, compareNotes], compared, asOfMs, difference);
   if (onChange !== 'skip') difference.changes.push(...rereadTraits(compared));
 
-  const consents = consentsOf(events, row, nowMs);
+  const consents = consentsOf(events, row);
   for (const purpose of row.refusals.keys()) {
     if (consents.some((consent) => consent.purpose === purpose)) continue;
     const stored = latestEventOf(consentEvents(history.events, purpose));
@@ -144,25 +139,20 @@ function compareUnlessOlder(
     for (const event of [...found.added, ...found.changes]) difference.skipped.push(['older-export', event]);
 }
 
-/**
- * Returns the consents that a row states, ignoring empty cells. A date in the future is dropped in favour of the
- * list's, because it would override every answer until then.
- */
+/** Returns the consents that a row states, ignoring empty cells. */
 export function consentsOf(
   events: readonly RowEvent[],
   row: Pick<ListRow, 'refusals' | 'refusedAtMs'>,
-  nowMs: number,
 ): StatedConsent[] {
-  const plausible = (atMs: number | undefined) => (atMs !== undefined && atMs <= nowMs ? atMs : undefined);
   const byPurpose = new Map<string, StatedConsent>();
   for (const event of events.filter(isAboutConsent)) {
-    const consent = { ...consentIn(event), atMs: plausible(event.occurredAtMs) };
+    const consent = { ...consentIn(event), atMs: event.occurredAtMs };
     const other = byPurpose.get(consent.purpose);
     if (other === undefined || outranks(consent, other)) byPurpose.set(consent.purpose, consent);
   }
   for (const [purpose, answer] of row.refusals) {
     if (answer === 'blank' || byPurpose.has(purpose)) continue;
-    const atMs = plausible(row.refusedAtMs.get(purpose));
+    const atMs = row.refusedAtMs.get(purpose);
     byPurpose.set(purpose, { purpose, isGiven: false, atMs, ...(answer === 'unasked' && { basis: answer }) });
   }
   return [...byPurpose.values()].map((one) => ({

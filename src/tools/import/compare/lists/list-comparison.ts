@@ -108,7 +108,7 @@ export class ListComparison implements Comparison {
         isTruncated: truncated.has(stream),
       };
       const difference = isDated
-        ? compareDatedRow(compared, this.#policy.asOfMs!, Date.now(), statesTags)
+        ? compareDatedRow(compared, this.#policy.asOfMs!, statesTags)
         : await this.#compareUndated(append, compared);
       if (replaced.length === 0 && hasRowOfStranger(compared))
         this.#reportMixed(append, compared, difference);
