@@ -349,7 +349,7 @@ export interface SnapshotRequest {
   readonly since?: MarkedPosition;
   /** Only removals. */
   readonly removalsOnly?: boolean;
-  /** With `removalsOnly`: also the events of the hidden customers that keep removed persons out, the write keys and all withdrawals. */
+  /** With `removalsOnly`: also the events of the hidden customers that keep removed persons out, the write keys, and all withdrawals and links. */
   readonly withSuppressions?: boolean;
 }
 

@@ -1,3 +1,5 @@
+import { WITHDRAWAL_EVENT } from './reserved-names.js';
+
 /** Which events a consumer, or one of its processes, asks for. */
 export interface ConsumerFilter {
   /** At least one. */
@@ -6,6 +8,8 @@ export interface ConsumerFilter {
   readonly eventTypes: readonly string[];
   /** Imported events are left out. */
   readonly skipsImported?: boolean;
+  /** Imported withdrawals of a consent are not. A forwarder sets it, because its receiver must hear of every opt-out. */
+  readonly keepsWithdrawals?: boolean;
 }
 
 /** All that a consumer's processes have asked for. Its own fields are the union, which may accept more. */
@@ -25,11 +29,11 @@ export interface FilteredEvent {
 }
 
 export function accepts(filter: ConsumerFilter, { aggregateType, type, isImported }: FilteredEvent): boolean {
-  const { aggregateTypes, eventTypes, skipsImported } = filter;
+  const { aggregateTypes, eventTypes, skipsImported, keepsWithdrawals } = filter;
   return (
     aggregateTypes.includes(aggregateType) &&
     (eventTypes.length === 0 || eventTypes.includes(type)) &&
-    !(skipsImported && isImported)
+    (!skipsImported || !isImported || (keepsWithdrawals === true && type === WITHDRAWAL_EVENT))
   );
 }
 
@@ -39,7 +43,10 @@ export function joinFilters(filters: readonly ConsumerFilter[]): ConsumerFilter 
   return {
     aggregateTypes: [...new Set(filters.flatMap(({ aggregateTypes }) => aggregateTypes))],
     eventTypes: hasAllTypes ? [] : [...new Set(filters.flatMap(({ eventTypes }) => eventTypes))],
-    ...(filters.every(({ skipsImported }) => skipsImported) && { skipsImported: true }),
+    ...(filters.every(({ skipsImported }) => skipsImported) && {
+      skipsImported: true,
+      ...(filters.some(({ keepsWithdrawals }) => keepsWithdrawals) && { keepsWithdrawals: true }),
+    }),
   };
 }
 
@@ -53,9 +60,15 @@ export function areAlike(one: ConsumerFilter, other: ConsumerFilter): boolean {
 }
 
 /** Describes a filter for messages. Filters that accept the same events have the same text. */
-export function filterText({ aggregateTypes, eventTypes, skipsImported }: ConsumerFilter): string {
+export function filterText({
+  aggregateTypes,
+  eventTypes,
+  skipsImported,
+  keepsWithdrawals,
+}: ConsumerFilter): string {
+  const unless = keepsWithdrawals ? ' (of imported ones, only withdrawals)' : ' (unless imported)';
   const events = eventTypes.length === 0 ? 'all events' : `the events ${eventTypes.toSorted().join(', ')}`;
-  return `${events} of ${aggregateTypes.toSorted().join(', ')}${skipsImported ? ' (unless imported)' : ''}`;
+  return `${events} of ${aggregateTypes.toSorted().join(', ')}${skipsImported ? unless : ''}`;
 }
 
 export function claimsOf(filter: ClaimedFilter): readonly ConsumerFilter[] {
@@ -81,7 +94,7 @@ export function haveSameClaims(one: ClaimedFilter, other: ClaimedFilter): boolea
 /** Describes the events that the consumer has claimed, and that none of the running filters accepts. */
 export function unservedEvents(filter: ClaimedFilter, running: readonly ConsumerFilter[]): string[] {
   const texts = new Set<string>();
-  for (const { aggregateTypes, eventTypes, skipsImported } of claimsOf(filter))
+  for (const { aggregateTypes, eventTypes, skipsImported, keepsWithdrawals } of claimsOf(filter))
     for (const aggregateType of aggregateTypes) {
       const readers = running.filter((one) => one.aggregateTypes.includes(aggregateType));
       // No event has the empty type, so only a filter for all types accepts it.
@@ -91,6 +104,8 @@ export function unservedEvents(filter: ClaimedFilter, running: readonly Consumer
         const events = `${type && `${type} `}events of ${aggregateType}`;
         if (!isServed(false)) texts.add(type === '' && readers.length > 0 ? `other ${events}` : events);
         else if (!skipsImported && !isServed(true)) texts.add(`imported ${events}`);
+        else if (keepsWithdrawals && readers.every((one) => one.skipsImported && !one.keepsWithdrawals))
+          texts.add('imported withdrawals');
       }
     }
   return [...texts];

@@ -314,7 +314,6 @@ async function startServers(
         metrics,
         deliveryParts,
         time: engine.clock,
-        hasSegments: deliveryParts.hasSegments,
         secretSources: { environment: process.env, directory: config.webhookSecrets },
         listen: config.trackingListen,
       });

@@ -24,7 +24,7 @@ export function startRealNode(options: StartNodeOptions = {}): Promise<RunningNo
 
 /** Runs a command line against a node, in this process: `runAt(node, ['get', 'alice'])`. */
 export function runAt(
-  node: RunningNode,
+  node: Pick<RunningNode, 'address'>,
   words: readonly string[],
   options: Parameters<typeof run>[1] = {},
 ): Promise<CommandLineResult> {

@@ -46,7 +46,7 @@ export function addForwardCommand(program: Command, parts: ProgramParts): void {
       'a consent category that the receiver needs, or none; may be repeated',
       collect,
     )
-    .option('--imported', 'also send imported events')
+    .option('--imported', 'also send imported events; opt-outs always are')
     .option('--from-beginning', 'start with the stored events, if the name is new')
     .option('--concurrency <count>', 'events that are sent at a time (default: 16)', parseCount)
     .option(

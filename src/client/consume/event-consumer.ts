@@ -63,6 +63,8 @@ const OPTIONS = [
     'aggregates',
     'eventTypes',
     'imported',
+    // Only `ringfold forward` sets this.
+    'keepsWithdrawals',
     'onFailure',
     'onTimer',
     'onRefused',
@@ -410,7 +412,10 @@ function settingsOf(name: string, options: ConsumeOptions, handler: EventHandler
     name,
     aggregateTypes: namesOf(aggregates, 'aggregates', checkAggregateType),
     eventTypes: namesOf(eventTypes, 'eventTypes', checkEventType),
-    ...(!imported && { skipsImported: true }),
+    ...(!imported && {
+      skipsImported: true,
+      ...(Object(options).keepsWithdrawals && { keepsWithdrawals: true }),
+    }),
     refusalMode: onRefused === undefined ? 'report' : 'handle',
   };
   if (aggregates.length === 0) throw invalid('aggregates is empty; leave it out for `customer`');

@@ -76,7 +76,7 @@ function takeRequestToWire({ consumer, start, ...request }: TakeRequest): ringfo
 }
 
 function settingsFromWire(consumer: Message<'Consumer'>): ConsumerSettings {
-  const { name, aggregateTypes, eventTypes, skipsImported, refusalMode } = consumer;
+  const { name, aggregateTypes, eventTypes, skipsImported, keepsWithdrawals, refusalMode } = consumer;
   checkConsumerName(name);
   for (const names of [aggregateTypes, eventTypes])
     if (names.length > LIMITS.filterValuesMax) {
@@ -91,13 +91,25 @@ function settingsFromWire(consumer: Message<'Consumer'>): ConsumerSettings {
     name,
     aggregateTypes: [...new Set(aggregateTypes)],
     eventTypes: [...new Set(eventTypes)],
-    ...(skipsImported && { skipsImported }),
+    ...(skipsImported && { skipsImported, ...(keepsWithdrawals && { keepsWithdrawals }) }),
     ...(refusalMode ? { refusalMode: REFUSAL_MODES.fromWire(refusalMode) } : undefined),
   };
 }
 
-function settingsToWire({ name, aggregateTypes, eventTypes, skipsImported }: ConsumerSettings) {
-  return { name, aggregateTypes: [...aggregateTypes], eventTypes: [...eventTypes], skipsImported };
+function settingsToWire({
+  name,
+  aggregateTypes,
+  eventTypes,
+  skipsImported,
+  keepsWithdrawals,
+}: ConsumerSettings) {
+  return {
+    name,
+    aggregateTypes: [...aggregateTypes],
+    eventTypes: [...eventTypes],
+    skipsImported,
+    keepsWithdrawals,
+  };
 }
 
 function startFromWire({

@@ -184,7 +184,9 @@ function streamOf(aggregate: Aggregate, history: readonly TestEvent[], step: str
 function timesOf(stream: SimulatedStream, event: TestEvent, place: string): EventTimes {
   const occurredAtMs = occurredAtMsOf(event, place);
   // A test's date is never in the future, however late it is.
-  return { occurredAtMs, recordedAtMs: Math.max(occurredAtMs ?? 0, testTimeMs(stream.length)) };
+  const lastMs =
+    occurredAtMs !== undefined && stream.length > 0 ? stream.read(stream.length - 1).recordedAtMs : 0;
+  return { occurredAtMs, recordedAtMs: Math.max(occurredAtMs ?? 0, lastMs, testTimeMs(stream.length)) };
 }
 
 function checkRules(

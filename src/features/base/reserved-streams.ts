@@ -29,7 +29,7 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../../core/model/aggregate-definition.js';
 import { eventOf, type TypedEvent } from '../../core/model/stored-json.js';
 import { AttemptBudget, unlessConflict } from '../../core/retry-budget.js';
-import { markedIfHistory } from '../../core/shop/history.js';
+import { isOldFact, markedIfHistory } from '../../core/shop/history.js';
 import { andThen } from '../../lib/async/reply.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import type { Random } from '../../ports/random.js';
@@ -265,9 +265,12 @@ export async function appendWith(
   context: CallContext,
 ): Promise<AppendResult> {
   if (others.length === 0) return await calls.append(append, context);
-  const { customerId, aggregateType, expected, events, appendId, notRemovedAfter } = append;
+  const { customerId, aggregateType, expected, events, appendId, notRemovedAfter, isImported } = append;
   const streams = [{ aggregateType, expected, events }, ...others];
-  const written = await calls.write({ customerId, appendId, streams, values: [], notRemovedAfter }, context);
+  const written = await calls.write(
+    { customerId, appendId, streams, values: [], notRemovedAfter, isImported },
+    context,
+  );
   return { ...written.streams[0]!, sessionToken: written.sessionToken, repeated: written.repeated };
 }
 
@@ -333,4 +336,9 @@ export class InnerContext implements CallContext {
   get isCancelled(): boolean | undefined {
     return this.outer.isCancelled;
   }
+}
+
+/** Returns the context in which to store a fact of this time. */
+export function contextForFact(atMs: number | undefined, nowMs: number, context: CallContext): CallContext {
+  return isOldFact(atMs, nowMs, context) ? new InnerContext(context, context.place, true) : context;
 }

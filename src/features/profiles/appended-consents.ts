@@ -7,6 +7,7 @@
  * write's own entry would need a second entry to clear it, after every such write. So a node that is killed before its
  * answer may leave no mark. The caller's retry runs the check again.
  */
+
 import type { CallContext, ProposedEvent, ReadRequest, WriteRequest } from '../../core/customer-store.js';
 import { isWithdrawal, isYes, latestMs } from '../../core/shop/profile/consent-answers.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
@@ -21,6 +22,7 @@ import { InnerContext } from '../base/reserved-streams.js';
 import { isConsentMark, Marks } from '../identity/sale-marks.js';
 import type { IdentityServices } from '../identity/services.js';
 import type { StoredRange, StoredWrite, WriteCheck } from './checked-writes.js';
+import { claimOwnAddress, type Identifying } from './claim-own-address.js';
 import { answersOf, type BoundProfile } from './inherited-opt-outs.js';
 import type { ProfileWriter } from './profile-writer.js';
 import { type PeekState, peekLinks } from './room-check.js';
@@ -41,19 +43,21 @@ export class ConsentCheck implements WriteCheck {
   readonly failure =
     'an appended consent event was not compared with other sources, so an opt-out may not count: send it again';
   readonly failureWarnings = fieldWarning('consents-unchecked', ['consents']);
+  readonly #people: Identifying;
   readonly #profiles: ProfileWriter;
   readonly #services: IdentityServices;
   readonly #peek: PeekState;
   readonly #checks = new Semaphore(CHECKS_AT_ONCE_MAX);
 
-  constructor(profiles: ProfileWriter, services: IdentityServices, peek: PeekState) {
+  constructor(people: Identifying & { readonly profiles: ProfileWriter }, peek: PeekState) {
     this.#peek = peek;
-    this.#profiles = profiles;
-    this.#services = services;
+    this.#people = people;
+    this.#profiles = people.profiles;
+    this.#services = people.services;
   }
 
   readonly concerns = (event: ProposedEvent): boolean =>
-    event.type === GIVEN || isDatedAnswer(event) || ADDRESS_TYPES.includes(event.type);
+    event.type === GIVEN || event.type === WITHDRAWN || ADDRESS_TYPES.includes(event.type);
 
   /** A new customer has no consent that an address could end. No list shows that address for a device, or for a provisional link. */
   passesAtOnce(
@@ -73,8 +77,12 @@ export class ConsentCheck implements WriteCheck {
     const { customerId, events, isImported = false, firstRevision, lastRevision } = written;
     if (!this.#profiles.streams.keepsTimes || lastRevision < firstRevision) return [];
     // A live consent without a time is later than every opt-out.
-    if (!isImported && !events.some((one) => isDatedAnswer(one) || ADDRESS_TYPES.includes(one.type)))
-      return [];
+    const isWeighed =
+      isImported || events.some((one) => isDatedAnswer(one) || ADDRESS_TYPES.includes(one.type));
+    const mayClaim = events.some(
+      (one) => one.type === WITHDRAWN || (!written.beganStream && mayStateOwnEmail(one)),
+    );
+    if (!isWeighed && !mayClaim) return [];
     // A stage changes neither the type nor the date of an event.
     const withdrawnAtMs = events.flatMap(({ type, occurredAtMs }) =>
       type === WITHDRAWN ? (occurredAtMs ?? []) : [],
@@ -87,8 +95,10 @@ export class ConsentCheck implements WriteCheck {
       this.#checks.run(async () => {
         const limited = begin();
         // A first import brings a yes for most customers. Without opt-outs by address, none of them needs a read.
-        if (!isDue && !(await this.#profiles.optOuts.mayExist(limited))) return [];
-        return await this.#check(appended, limited);
+        const isChecked = isWeighed && (isDue || (await this.#profiles.optOuts.mayExist(limited)));
+        const found = isChecked ? await this.#check(appended, limited) : [];
+        if (mayClaim) await claimOwnAddress(this.#people, appended, limited);
+        return found;
       }),
     );
     return doubts ? noticeWarnings(doubts) : fieldWarning('consents-unfinished', ['consents']);
@@ -99,8 +109,11 @@ export class ConsentCheck implements WriteCheck {
     const marks = new Marks(this.#services);
     const mark = (await marks.openAt(customerId, context)).find(isConsentMark);
     if (mark === undefined) return;
-    if (this.#profiles.streams.keepsTimes)
-      await this.#check({ customerId, ...mark.task }, new InnerContext(context));
+    if (this.#profiles.streams.keepsTimes) {
+      const [appended, inner] = [{ customerId, ...mark.task }, new InnerContext(context)];
+      await this.#check(appended, inner);
+      await claimOwnAddress(this.#people, appended, inner);
+    }
     await marks.clear(customerId, [mark], context);
   }
 

@@ -13,8 +13,10 @@ import {
 } from '../../core/shop/profile/decide.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/shop/reports.js';
 import { isUnreachable } from '../base/find-customers-by-index.js';
+import { contextForFact } from '../base/reserved-streams.js';
 import { buyerAddressOf } from '../people/node-people.js';
 import { forCustomer } from '../people/write-for-sender.js';
+import { claimOwnAddress } from '../profiles/claim-own-address.js';
 import type { ProfileOutcome } from '../profiles/profile-writer.js';
 import { fieldWarning, noticeWarnings, unstoredWarnings } from '../profiles/warnings.js';
 import type { CheckedProfile } from './check-report.js';
@@ -44,9 +46,11 @@ export async function reportProfile(
   parts: SalesParts,
   reported: ReportedProfile,
   customer: IdentifyRequest,
-  context: CallContext,
+  caller: CallContext,
 ): Promise<NodeReportResult> {
-  const statement = withCountedTimes(reported.statement, parts.clock.nowMs());
+  const nowMs = parts.clock.nowMs();
+  const statement = withCountedTimes(reported.statement, nowMs);
+  const context = contextForFact(statement.asOfMs, nowMs, caller);
   const checked = { ...reported, statement };
   const { source, import: imported } = checked;
   if (imported?.address) return await reportAtAddress(parts, checked, customer.customerId!, context);
@@ -106,6 +110,19 @@ export async function reportProfile(
   }
   // An opt-out from text messages by email address leaves out those who share only the phone number.
   const purposes = optOuts.map(({ purpose }) => purpose).filter((one) => channelOf(one) !== address?.kind);
+  const { people } = parts;
+  if (
+    optOuts.length > 0 &&
+    keepsTimes &&
+    holderId !== '' &&
+    address?.kind !== 'email' &&
+    !imported?.isDryRun
+  ) {
+    const holder = { customerId: holderId, isImported: imported !== undefined };
+    await people.profiles.reconciler.orMark(holder, context, (begin) =>
+      claimOwnAddress(people, holder, begin()),
+    );
+  }
   const shared =
     purposes.length > 0 && holderId !== '' && imported === undefined
       ? await warnOfSharedAddress(

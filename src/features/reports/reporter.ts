@@ -26,7 +26,6 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { writingModel } from '../../core/model/rollout.js';
-import { isUndeclaredHistory, OLD_FACT, type SegmentUse } from '../../core/shop/history.js';
 import type { IdentifyRequest, IdentifyResult } from '../../core/shop/people.js';
 import type { ReportRequest } from '../../core/shop/reports.js';
 import { type NodeReportResult, SUPPRESSED } from '../../core/shop/reports.js';
@@ -41,7 +40,7 @@ import { startedEarly } from '../../lib/async/started-early.js';
 import { isCancelled } from '../../ports/call-checks.js';
 import type { AdmissionQueues } from '../base/admission/admission-queues.js';
 import type { HolderSearch } from '../base/find-customers-by-index.js';
-import { InnerContext } from '../base/reserved-streams.js';
+import { contextForFact, InnerContext } from '../base/reserved-streams.js';
 import { hasUntrimmedId, withTrimmedId } from '../identity/normal-customer-id.js';
 import { keepTombstone, screenReport } from '../identity/order-tombstones.js';
 import { buyerAddressOf } from '../people/node-people.js';
@@ -50,7 +49,6 @@ import { recordNamedSale } from '../person-reads/related-customers.js';
 import { leftOutWarning } from '../profiles/warnings.js';
 import { checkReport } from './check-report.js';
 import type { SalesParts } from './dependencies.js';
-import { profileAgeMs, saleAgeMs } from './fact-ages.js';
 import { keptOutResult, MAYBE_GONE } from './gone-orders.js';
 import { type BuyerDetails, NewBuyerWrite } from './new-buyer-write.js';
 import { isPlainStatement, profileResult, reportProfile } from './report-profile.js';
@@ -85,7 +83,7 @@ export interface SaleResult extends NodeReportResult {
   readonly ofProfile?: NodeReportResult;
 }
 
-export interface ReporterParts extends SalesParts, SegmentUse {
+export interface ReporterParts extends SalesParts {
   readonly admission: AdmissionQueues;
 }
 
@@ -127,10 +125,9 @@ export class Reporter {
       ? await withTrimmedId(this.#parts.people.services, checked.customer, caller)
       : checked.customer;
     const context = new InnerContext(caller, caller.place, isHistory);
-    const withWarnings = (result: NodeReportResult, ageMs: number) => {
-      const old = isUndeclaredHistory(ageMs, this.#parts, context) ? [OLD_FACT] : [];
+    const withWarnings = (result: NodeReportResult) => {
       const ahead = checked.isAhead ? [{ code: 'time-ahead', message: SALE_WARNINGS['time-ahead'] }] : [];
-      return { ...result, warnings: [...result.warnings, ...leftOutWarning(unusable), ...ahead, ...old] };
+      return { ...result, warnings: [...result.warnings, ...leftOutWarning(unusable), ...ahead] };
     };
     if ('sale' in checked) {
       const sale = withReference(reportOf(checked.sale, this.#parts.digest), checked.gone?.reference);
@@ -140,10 +137,10 @@ export class Reporter {
         { keepsAddress: 'order' in checked.sale, isDeletion: checked.gone !== undefined },
         context,
       );
-      return withWarnings(result, saleAgeMs(sale, result, receivedAtMs));
+      return withWarnings(result);
     }
     const result = await reportProfile(this.#parts, { ...checked, isCall: true }, customer, context);
-    return withWarnings(result, checked.import ? 0 : profileAgeMs(checked.statement, result, receivedAtMs));
+    return withWarnings(result);
   }
 
   /** Starts the first reads of `reportSale` together. A caller with reads of its own calls it before those. */
@@ -162,8 +159,12 @@ export class Reporter {
     report: Report,
     named: IdentifyRequest,
     { keepsAddress, profile, billingName, isDeletion, firstReads }: SaleOptions,
-    context: CallContext,
+    caller: CallContext,
   ): Promise<SaleResult> {
+    const nowMs = this.#parts.clock.nowMs();
+    const context = contextForFact(report.asOfMs, nowMs, caller);
+    // A change of an old sale is news. The write knows whether the sale is new, and then marks it itself.
+    const ofBuyer = contextForFact(report.lines[0]!.occurredAtMs, nowMs, context);
     checkEvents(report, writingModel(this.#parts.model).aggregate(CUSTOMER));
     const { people } = this.#parts;
     firstReads ??= this.startReads(report, named, context);
@@ -183,7 +184,7 @@ export class Reporter {
     const isPlain = profile !== undefined && !paysRemovedOrder && isPlainStatement(profile.statement, named);
     // An attempt after a removal searches anew.
     const searches = [firstReads.holders];
-    const result = await forCustomer(people, customer, context, async (recipient, identified) => {
+    const result = await forCustomer(people, customer, ofBuyer, async (recipient, identified) => {
       const { customerId } = identified;
       const completes = keepsAddress && identified.refusals.length === 0;
       const details = {
@@ -210,7 +211,7 @@ export class Reporter {
         );
       const stored = newBuyerWrite?.stored;
       if (stored === undefined && completes && outcome.refusal === undefined)
-        await people.completeProfile(customer, identified, context);
+        await people.completeProfile(customer, identified, ofBuyer);
       if (stored?.profile === undefined) return resultOf(outcome, identified);
       return { ...resultOf(outcome, identified), ofProfile: profileResult(customerId, stored.profile, []) };
     });

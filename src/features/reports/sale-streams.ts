@@ -1,9 +1,11 @@
 /** Reads the streams of a sale's possible holders, and appends to one of them at a time. */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { unlessConflict } from '../../core/retry-budget.js';
 import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
+import { isOldFact } from '../../core/shop/history.js';
 import { decide, repairsOfAppend } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal, type Target } from '../../core/shop/sales/decision.js';
 import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
@@ -62,7 +64,7 @@ export interface Stored {
   readonly appended: AppendResult | undefined;
 }
 
-interface StoreOptions extends Partial<Pick<AppendRequest, 'appendId' | 'guards'>> {
+interface StoreOptions extends Partial<Pick<AppendRequest, 'appendId' | 'guards' | 'isImported'>> {
   /** Stored with the report, unless that is refused. */
   readonly mark?: Mark | undefined;
   /** The event for the report's billing name. It is stored in the same append. */
@@ -181,7 +183,10 @@ export class SaleStreams {
         await this.parts.marks.add(stream.customerId, options.mark, this.context);
       return { decision, refusal, warnings, events: [], appended: undefined };
     }
-    const appended = await this.#append(stream, events, guards, options);
+    // An old sale is history when it is first stored. A later change of it, such as its payment, is not.
+    const firstAtMs = ofSale[0]?.type === report.lines[0]!.type ? ofSale[0].occurredAtMs : undefined;
+    const isImported = isOldFact(firstAtMs, this.parts.clock.nowMs(), this.context);
+    const appended = await this.#append(stream, events, guards, { ...options, isImported });
     if (appended === undefined) return undefined;
     if (appended.repeated || !appended.filteredEvents)
       return { decision, refusal, warnings, events: appended.repeated ? [] : events, appended };
@@ -242,7 +247,7 @@ export class SaleStreams {
     stream: StreamLedger,
     events: readonly NewSaleEvent[],
     removalGuards: RemovalGuards,
-    { appendId = NO_BYTES, guards, mark }: StoreOptions,
+    { appendId = NO_BYTES, guards, mark, isImported }: StoreOptions,
   ): Promise<AppendResult | undefined> {
     const { customerId } = stream;
     const named = customerId === this.#named?.customerId ? this.#named : undefined;
@@ -254,6 +259,7 @@ export class SaleStreams {
       appendId,
       guards,
       notRemovedAfter: named ? named.notRemovedAfter : removalGuards.of(customerId),
+      isImported,
     };
     const others = mark === undefined ? [] : [streamOfMark(mark)];
     try {

@@ -3,13 +3,12 @@ import type { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
-import { isUndeclaredHistory, type SegmentUse } from '../../core/shop/history.js';
 import type { IdentifyRequest } from '../../core/shop/people.js';
 import type { WriteKey } from '../../core/shop/write-keys.js';
 import { hexText } from '../../lib/binary/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { InnerContext } from '../base/reserved-streams.js';
+import { contextForFact, InnerContext } from '../base/reserved-streams.js';
 import { ANONYMOUS, EMAIL, normalized } from '../identity/identifiers.js';
 import { forCustomers, type GuardedRound } from '../people/write-for-sender.js';
 import { Rejection } from '../write-keys/rejections.js';
@@ -31,7 +30,7 @@ import {
   type TrackedMessage,
   turnOf,
 } from './tracked-message.js';
-import { ledgerWarning, MAYBE_REPEATED, OLD_MESSAGE, type Warning } from './warnings.js';
+import { ledgerWarning, MAYBE_REPEATED, type Warning } from './warnings.js';
 
 /** `suppressed`: the message belongs to a removed person. `crawler`: its key has dropped it. */
 export type Outcome = 'stored' | 'repeated' | 'suppressed' | 'crawler' | Rejection;
@@ -47,7 +46,7 @@ export interface GroupResult {
   readonly warnings: readonly (readonly [number, Warning])[];
 }
 
-export interface GroupParts extends WriterParts, SegmentUse {
+export interface GroupParts extends WriterParts {
   readonly senders: SenderCache;
   readonly clock: Clock;
 }
@@ -90,7 +89,6 @@ export class MessageGroup {
   #overtaken = new PostponedMessages();
   /** The first failure that is no message's fault. */
   #failure: unknown;
-  #hasOldMessage = false;
 
   constructor(parts: GroupParts, key: WriteKey, envelope: Envelope, context: CallContext) {
     this.#parts = parts;
@@ -141,14 +139,6 @@ export class MessageGroup {
     return lists.length === 1 ? work(lists[0]!) : this.#slice.map(lists, work);
   }
 
-  /** Warns once for each request, so that a replay does not push the key's other warnings out. */
-  #warnIfOld({ tracked, index, context }: Item): void {
-    if (this.#hasOldMessage || this.#key.isBrowser) return;
-    const ageMs = this.#envelope.receivedAtMs - tracked.message.occurredAtMs;
-    this.#hasOldMessage = isUndeclaredHistory(ageMs, this.#parts, context);
-    if (this.#hasOldMessage) this.#warnings.push([index, OLD_MESSAGE]);
-  }
-
   #isOpen({ tracked, index }: Item): boolean {
     if (this.#outcomes[index] !== undefined || this.#faults.has(index)) return false;
     // Once the request has failed, hold back messages without an id, because each retry would store them again.
@@ -176,7 +166,9 @@ export class MessageGroup {
         const recipient = isActivity(tracked)
           ? this.#parts.senders.recipientOf(sender, tracked.earliestAtMs, this.#envelope.receivedAtMs)
           : undefined;
-        const context = new InnerContext(this.#context);
+        // A browser loads no history. Its old message has waited offline.
+        const atMs = this.#key.isBrowser ? undefined : message.occurredAtMs;
+        const context = contextForFact(atMs, this.#envelope.receivedAtMs, new InnerContext(this.#context));
         const writer = new MessageWriter(this.#parts, this.#key.isBrowser, context);
         items.push({
           tracked,
@@ -357,7 +349,6 @@ export class MessageGroup {
         ...receipt.warnings,
       ])
         this.#warnings.push([index, warning]);
-      if (receipt.written === 'stored') this.#warnIfOld(item);
     } catch (thrown) {
       this.#fail(item, thrown);
     }

@@ -14,7 +14,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
-import type { SegmentUse } from '../../core/shop/history.js';
 import { batchesOf } from '../../lib/async/batches.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Clock } from '../../ports/clock.js';
@@ -44,7 +43,7 @@ import { MOSTLY_DROPPED } from './warnings.js';
 /** Messages of a request that are stored at a time, so that other callers still fit into a partition's mailbox. */
 const MESSAGES_AT_ONCE_MAX = 200;
 
-export interface TrackerParts extends WriterParts, SegmentUse {
+export interface TrackerParts extends WriterParts {
   readonly keys: WriteKeys;
   readonly admission: AdmissionQueues;
   readonly clock: Clock;

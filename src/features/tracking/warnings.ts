@@ -1,4 +1,3 @@
-import { OLD_FACT } from '../../core/shop/history.js';
 import type { FieldWarning } from '../profiles/warnings.js';
 import { SALE_WARNINGS, type SaleWarning } from '../reports/warnings.js';
 
@@ -54,8 +53,6 @@ export const MOSTLY_DROPPED: Warning = {
   detail:
     "The key has dropped nearly all of its recent messages as those of crawlers. If a proxy sends them, let it pass the visitor's user agent in context.userAgent, or use a key without --drop-crawlers.",
 };
-
-export const OLD_MESSAGE: Warning = { reason: OLD_FACT.code, detail: OLD_FACT.message };
 
 /** @param faults each names a field, and says what has become of it */
 export function badFields(faults: readonly string[]): Warning {

@@ -2,7 +2,6 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import { checkOrdinary } from '../../core/reserved-names.js';
-import { isUndeclaredHistory, OLD_FACT } from '../../core/shop/history.js';
 import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import { withdrawalsOf } from '../../core/shop/profile/decide.js';
 import { accountsAmong } from '../../core/shop/remaining-records.js';
@@ -19,7 +18,6 @@ import { screenReport } from '../identity/order-tombstones.js';
 import { forCustomer } from '../people/write-for-sender.js';
 import { keepRequest } from '../removal/vendor-deletions.js';
 import type { DeliveredCustomer } from '../reports/delivered-customer.js';
-import { saleAgeMs } from '../reports/fact-ages.js';
 import { claimImportedAccount, isAccountRemoved } from '../reports/imported-account.js';
 import { reportProfile } from '../reports/report-profile.js';
 import type { Reporter, ReporterParts, SaleOptions, SaleResult } from '../reports/reporter.js';
@@ -199,9 +197,6 @@ export class DeliveryWriter {
       this.#context,
     );
     if (result.customerId === '') await cancelIfDeleted(this.#parts, report, this.#context);
-    // A vendor sends what has just changed. That is history only if it is an edit of an old sale that the store lacked.
-    const ageMs = saleAgeMs(report, result, report.asOfMs ?? 0);
-    if (isUndeclaredHistory(ageMs, this.#parts, this.#context)) this.warnings.push(OLD_FACT);
     return result;
   }
 

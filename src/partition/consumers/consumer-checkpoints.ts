@@ -39,13 +39,14 @@ export interface Beginning {
 
 /** The consumer's settings, as its checkpoints store them. A node of level 12 ignores `claims`. */
 export function fingerprintOf(
-  { aggregateTypes, eventTypes, skipsImported, claims }: ClaimedFilter,
+  { aggregateTypes, eventTypes, skipsImported, keepsWithdrawals, claims }: ClaimedFilter,
   { recordedFromMs, beganAtIndex }: Beginning,
 ): string {
   return JSON.stringify({
     aggregates: aggregateTypes,
     eventTypes,
     skipsImported,
+    keepsWithdrawals,
     claims,
     recordedFromMs,
     beganAtIndex,

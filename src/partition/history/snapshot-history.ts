@@ -13,7 +13,13 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { SUPPRESSION_AGGREGATES, WITHDRAWAL_EVENT, WRITE_KEYS_AGGREGATE } from '../../core/reserved-names.js';
+import {
+  IDENTITY_AGGREGATE,
+  LINK_EVENTS,
+  SUPPRESSION_AGGREGATES,
+  WITHDRAWAL_EVENT,
+  WRITE_KEYS_AGGREGATE,
+} from '../../core/reserved-names.js';
 import {
   type CustomerRecord,
   headOf,
@@ -53,6 +59,7 @@ import {
 const CHUNK_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
 const WITHDRAWN_BYTES = Buffer.from(WITHDRAWAL_EVENT);
+const LINK_BYTES = LINK_EVENTS.map((type) => Buffer.from(type));
 /** The streams of hidden customers that a list of removals needs whole. */
 const LISTED_AGGREGATES = [...SUPPRESSION_AGGREGATES, WRITE_KEYS_AGGREGATE];
 /**
@@ -244,7 +251,7 @@ async function* removalChunks(
   if (!chunks.isEmpty) yield chunks.take();
 }
 
-/** Adds the suppressions, write keys and withdrawals of the customers below a hash, and yields the chunks that fill up. */
+/** Adds the suppressions, write keys, withdrawals and links of the customers below a hash, and yields the chunks that fill up. */
 async function* suppressionChunks(
   source: HistorySource,
   { customers, commits }: MomentRows,
@@ -257,10 +264,10 @@ async function* suppressionChunks(
     const isListed = customer.record.streams.some((one) => LISTED_AGGREGATES.includes(one.aggregateType));
     for await (const page of commits.ofCustomer(customer.path)) {
       for (const commit of page) {
-        if (!isListed && !asBuffer(commit.value).includes(WITHDRAWN_BYTES)) continue;
-        const events = eventsOf(customer, commit).filter(({ aggregateType, type }) =>
-          aggregateType === CUSTOMER ? type === WITHDRAWAL_EVENT : LISTED_AGGREGATES.includes(aggregateType),
-        );
+        const value = asBuffer(commit.value);
+        if (!isListed && !value.includes(WITHDRAWN_BYTES) && !LINK_BYTES.some((type) => value.includes(type)))
+          continue;
+        const events = eventsOf(customer, commit).filter(isListedEvent);
         if (events.length === 0) continue;
         chunks.lastHash = customer.address.hash;
         chunks.addEvents(events);
@@ -268,6 +275,11 @@ async function* suppressionChunks(
       }
     }
   }
+}
+
+function isListedEvent({ aggregateType, type }: RecordedEvent): boolean {
+  if (aggregateType === IDENTITY_AGGREGATE) return LINK_EVENTS.includes(type);
+  return aggregateType === CUSTOMER ? type === WITHDRAWAL_EVENT : LISTED_AGGREGATES.includes(aggregateType);
 }
 
 interface PlacedRecord {

@@ -87,7 +87,7 @@ export class Shop implements NodeFeatures {
     const { settler } = this.sales;
     const peek: PeekState = (customerId, type) =>
       local.ofCustomer(customerId)?.reads.peek(customerId, customerHash('', customerId), type);
-    const consentCheck = new ConsentCheck(people.profiles, people.services, peek);
+    const consentCheck = new ConsentCheck(people, peek);
     this.#unfinishedSales = new UnfinishedSalesJob(settler, consentCheck, parts.queries);
     local.addJob(this.#unfinishedSales);
     if (typeof settings.expireVisitorsMs === 'number')
@@ -107,8 +107,7 @@ export class Shop implements NodeFeatures {
 
     this.writeKeys = new WriteKeys({ readCopies, people, clock, digest });
     this.admission = new AdmissionQueues(clock);
-    const hasSegments = () => this.#segments.hasSegments;
-    const reporterParts = { ...salesParts, admission: this.admission, hasSegments };
+    const reporterParts = { ...salesParts, admission: this.admission };
     const reporter = new Reporter(reporterParts, this.sales);
     const deletions = new DeletionRequests(salesParts);
     this.#losses = new LostWebhooks({ streams, clock, random, logger });

@@ -1,6 +1,6 @@
 import type { CallOptions, Client, RecordedEvent } from '../../client/types.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
-import { ENTERING_TYPES } from './event-selection.js';
+import { ENTERING_TYPES, type Selection } from './event-selection.js';
 import { type Contact, eventMessage, type Message } from './messages.js';
 
 /**
@@ -9,9 +9,12 @@ import { type Contact, eventMessage, type Message } from './messages.js';
  */
 export async function currentMessage(
   client: Client,
-  { key, event, segment }: { key: string; event: RecordedEvent; segment: string | undefined },
+  { key, event, segment, isBackfillImplied }: Selection & { key: string; event: RecordedEvent },
   options: CallOptions,
 ): Promise<Message | undefined> {
+  // When two members become one person, one of the customers leaves, but the address stays on the list.
+  const mayHaveMerged = isBackfillImplied && event.type === 'backfill-left';
+  if (mayHaveMerged && (await client.segments.member(segment!, event.customerId, options))) return undefined;
   const [stored, contact] = await Promise.all([
     readAgain(client, event, options),
     segment !== undefined && ENTERING_TYPES.includes(event.type)

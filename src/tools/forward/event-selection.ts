@@ -6,6 +6,8 @@ export interface Selection {
   readonly aggregates: readonly string[];
   /** Empty means all. */
   readonly eventTypes: readonly string[];
+  /** `left` has brought `backfill-left` along, which is then sent only if the person is no member. */
+  readonly isBackfillImplied?: boolean;
 }
 
 export interface SelectionOptions {
@@ -29,5 +31,8 @@ export function selectionOf({ segment, aggregate = ['customer'], type }: Selecti
       'INVALID_ARGUMENT',
       `with --segment, --type must be one of ${CHANGE_TYPES.join(', ')}, not '${other}'`,
     );
-  return { segment, aggregates: [SEGMENTS], eventTypes: type ?? ['entered'] };
+  // An imported opt-out is a backfill, and whoever keeps a copy of the list must hear of it.
+  const isBackfillImplied = type?.includes('left') === true && !type.includes('backfill-left');
+  const eventTypes = isBackfillImplied ? [...type, 'backfill-left'] : (type ?? ['entered']);
+  return { segment, aggregates: [SEGMENTS], eventTypes, isBackfillImplied };
 }

@@ -1,5 +1,8 @@
 import { HandBackEvent, ParkEvent } from '../../client/consume/handler-errors.js';
 import type { Consumer, EventHandler } from '../../client/consume-types.js';
+import { CUSTOMER } from '../../core/access/caller.js';
+import { accepts } from '../../core/consumer-filter.js';
+import { WITHDRAWAL_EVENT } from '../../core/reserved-names.js';
 import { currentMessage } from './current-message.js';
 import type { DestinationFilter } from './destination-filter.js';
 import type { ForwardParts, ForwardSettings } from './forward-dependencies.js';
@@ -7,6 +10,8 @@ import { RefusalCounts } from './refusal-counts.js';
 
 /** A handler waits out the receiver's pauses, so it gets the longest time that a consumer allows. */
 const HANDLER_TIMEOUT_MS = 2 ** 31 - 1;
+
+const WITHDRAWAL = { aggregateType: CUSTOMER, type: WITHDRAWAL_EVENT };
 
 /** Starts the consumer. A failed event goes back to the cluster, so that it does not occupy a handler. */
 export function forwardEvents(
@@ -27,7 +32,7 @@ export function forwardEvents(
     const key = attempt.id;
     const compose = () => {
       attempt.signal.throwIfAborted();
-      return currentMessage(client, { key, event, segment }, callOptions);
+      return currentMessage(client, { ...settings, key, event }, callOptions);
     };
     const answer = await sender.send(compose).catch(handBackIfStopped);
     if (answer === undefined || answer.kind === 'accepted') return refusals.delete(key);
@@ -42,7 +47,8 @@ export function forwardEvents(
     else log.warn('event', `a message will be retried: ${reason}`);
   };
 
-  const options = { aggregates, eventTypes, from, imported, concurrency, signal, onError };
+  const keepsWithdrawals = accepts({ aggregateTypes: aggregates, eventTypes }, WITHDRAWAL);
+  const options = { aggregates, eventTypes, from, imported, keepsWithdrawals, concurrency, signal, onError };
   return client.consume(name, { ...options, timeoutMs: HANDLER_TIMEOUT_MS }, handle);
 }
 

@@ -163,7 +163,6 @@ describe('a report', () => {
       [{ ...orderReport(), ...paymentReport() }, 'exactly one of'],
       [orderReport({}, { customerId: '' }), 'needs a customerId or an email'],
       [orderReport({}, { source: 'tracking' }), 'source is reserved'],
-      [orderReport({}, { asOf: '2999-01-01' }), 'asOf is in the future'],
       [orderReport({ placedAt: '2020-01-01T10:00' }), 'order.placedAt must be a time'],
       [orderReport({ id: ' #' }), 'order.id must have more'],
       [orderReport({ totalMinor: 34.5 }), 'order.totalMinor must be a whole number in the minor unit'],

@@ -201,11 +201,16 @@ describe('history that is told in any order', () => {
     );
 
   it('gives the state that it gives in the order in which it happened', async () => {
-    const history = fc
-      .array(fact, { minLength: 2, maxLength: 12 })
-      .map((events) =>
-        events.map((event, at) => recorded({ ...event, occurredAtMs: occurredAtMs(at), isTimeGiven: true })),
-      );
+    const history = fc.array(fact, { minLength: 2, maxLength: 12 }).map((events) =>
+      events.map((event, at) =>
+        recorded({
+          ...event,
+          occurredAtMs: occurredAtMs(at),
+          isTimeGiven: true,
+          recordedAtMs: occurredAtMs(events.length),
+        }),
+      ),
+    );
     const inTwoOrders = history.chain((events) =>
       fc.tuple(fc.constant(events), fc.shuffledSubarray(events, { minLength: events.length })),
     );

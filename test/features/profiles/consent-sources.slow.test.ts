@@ -28,7 +28,7 @@ async function report(at: number, answer: boolean | { given: true; at: string },
     ...more,
   });
   // All these reports have old dates, which is no matter of consent.
-  return warnings.map(({ code }) => code).filter((code) => code !== 'old-fact');
+  return warnings.map(({ code }) => code);
 }
 
 function record(at: number, state: string, answeredAt: string | null = null, id = number) {

@@ -100,6 +100,19 @@ it('lets a backdated opt-out end a repeated yes when the partition is back, and 
   expect(await shop.findings('consents_unfinished')).toEqual([]);
 });
 
+it("takes a guest's address off the list when its partition is back, after a user with that address has opted out", async () => {
+  const guestId = await newSubscriber('down');
+  const email = `nell${serial}@example.com`;
+  const userId = await newUser('up');
+  await shop.takeDown(shop.ordinaryPartition);
+  expect(await append(userId, [anEvent('email-changed', { email })])).toEqual([]);
+  expect(await append(userId, [anEvent('consent-withdrawn', { purpose: EMAIL })])).toEqual([
+    'consents-unfinished',
+  ]);
+  await shop.rest();
+  expect(await agreedPurposes(guestId)).toEqual([SMS]);
+});
+
 it('finishes the opt-out of a write after every node has been killed', async () => {
   const { up } = await linkedPair();
   await shop.takeDown(shop.ordinaryPartition);

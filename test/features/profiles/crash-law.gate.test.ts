@@ -63,8 +63,7 @@ class Trial {
     this.isDisturbed = writer.hasFailed || at === this.#steps.length - 1;
     return async () => {
       if (writer.hasFailed) await call(anyCall);
-      const { profiles, services } = this.#shop.node.features.people;
-      const marked = new ConsentCheck(profiles, services, () => undefined);
+      const marked = new ConsentCheck(this.#shop.node.features.people, () => undefined);
       if (writer.hasFailed) for (const id of this.failing.ids) await marked.finishMark(id, anyCall);
       await check?.();
     };

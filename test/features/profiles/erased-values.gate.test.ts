@@ -72,7 +72,7 @@ describe('a redacted value', () => {
     await redact(email, phone, 'phone', '--with', '"000"');
     const report = (asOf: string, value = phone) =>
       warningsOf({ customerId: `u-${id}`, email, asOf, profile: { phone: value } });
-    expect(await report(month(2))).toEqual(['before-redaction', 'old-fact']);
+    expect(await report(month(2))).toEqual(['before-redaction']);
     expect((await state()).profile.phone).toBe('000');
     expect(await report(soon())).toEqual(['after-redaction']);
     expect(await report(soon(4), `${phone}1`)).toEqual([]);

@@ -8,14 +8,16 @@
  * addresses, undated lists, unlinks or removals.
  *
  * This file also runs the law of a shop's changes (law/changes), and the laws about persons of docs/reference/people.md
- * (law/people, law/years). To try more histories, run:
+ * (law/people, law/years, law/opt-outs.ts). To try more histories, run:
  *
  * RINGFOLD_SEED=7 RINGFOLD_TEST_HISTORIES=400 npm run test:all -- test/features/reports/law.gate.test.ts
  */
+
 import { it } from 'vitest';
 import { STORIES } from './law/changes/generate-history.js';
 import { CHANGES } from './law/changes/law.js';
 import { checkMaskedSales } from './law/masked-sales.js';
+import { OPT_OUTS } from './law/opt-outs.js';
 import { PEOPLE } from './law/people/law.js';
 import { PROFILES } from './law/profiles/law.js';
 import { batches, runTrials } from './law/run-trials.js';
@@ -49,4 +51,8 @@ it.for(batches(6))(
 
 it.for(batches(3))('a no stays a no over the years in histories $first to $last', async ({ first, last }) => {
   await runTrials(YEARS, first, last);
+});
+
+it.for(batches(40))('an opt-out ends the mail in histories $first to $last', async ({ first, last }) => {
+  await runTrials(OPT_OUTS, first, last);
 });

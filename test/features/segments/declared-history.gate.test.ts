@@ -1,4 +1,4 @@
-/** Old data that its sender declares as history causes backfills. Undeclared old data causes a warning. */
+/** Old data, and any data that its sender declares as history, causes backfills. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { connectAdmin } from '../../../src/client/index.js';
 import { runAt } from '../../support/real-node.js';
@@ -49,8 +49,12 @@ function completed(sender: object, ageDays: number) {
   return { ...sender, type: 'track', event: 'Order Completed', timestamp: daysAgo(ageDays), properties };
 }
 
-function editedOrder(email: string) {
-  const created = { created_at: daysAgo(400), processed_at: daysAgo(400), updated_at: daysAgo(0) };
+function editedOrder(email: string, ageDays = 400, lateDays = 0) {
+  const created = {
+    created_at: daysAgo(ageDays),
+    processed_at: daysAgo(ageDays),
+    updated_at: daysAgo(lateDays),
+  };
   return shopifyOrder(7000 + ++orderCount, email, null, { id: orderCount, ...created });
 }
 
@@ -74,16 +78,27 @@ it('loads an old consent as a backfill, and takes the next decision as news', as
   expect(await changesOf('bea', 'news')).toEqual(['backfill-entered', 'left']);
 });
 
-it('warns of an old fact that a report brings without saying what it is', async () => {
-  const old = order(400, { asOf: daysAgo(1) });
-  expect(await report('cai', old)).toEqual(['old-fact']);
-  expect(await changesOf('cai')).toEqual(['entered']);
-  const consents = { 'email-marketing': { given: true, at: daysAgo(730) } };
-  expect(await report('cai', { profile: { consents } })).toEqual(['old-fact']);
+it('takes an old order for history, also if its report is new, unless the report denies it', async () => {
+  await report('cai', order(400));
+  await report('cal', order(400, { asOf: daysAgo(0) }));
+  await report('cam', order(400, { history: false }));
+  expect(await changesOf('cai')).toEqual(['backfill-entered']);
+  expect(await changesOf('cal')).toEqual(['backfill-entered']);
+  expect(await changesOf('cam')).toEqual(['entered']);
+  await report('cai', order(1));
+  expect(await changesOf('cai')).toEqual(['backfill-entered', 'left']);
+});
 
-  const refunded = { asOf: daysAgo(0), order: { ...old.order, paidMinor: 900, refundedMinor: 900 } };
-  for (const quiet of [old, refunded, order(3), order(400, { history: false })])
-    expect(await report('cai', quiet)).toEqual([]);
+it('takes an old consent for history, and a new refund or trait beside an old fact for news', async () => {
+  const consents = { 'email-marketing': { given: true, at: daysAgo(730) } };
+  await report('cat', { profile: { consents } });
+  expect(await changesOf('cat', 'news')).toEqual(['backfill-entered']);
+  const old = order(400);
+  await report('cat', { ...old, order: { ...old.order, paidMinor: 900 } });
+  await report('cat', { asOf: daysAgo(0), order: { ...old.order, paidMinor: 900, refundedMinor: 900 } });
+  await report('cat', { profile: { consents, traits: { plan: 'pro' } } });
+  const news = (await connected.shop.events('cat')).filter(({ imported }) => !imported);
+  expect(news.map(({ type }) => type)).toEqual(['order-reported', 'payment-refunded', 'traits-changed']);
 });
 
 it('marks the orders, activity and links of a key for history', async () => {
@@ -103,17 +118,19 @@ it('marks the orders, activity and links of a key for history', async () => {
   expect(await warningsOf('archive')).toEqual([]);
 });
 
-it('warns once of a batch of old messages under another key', async () => {
-  await connected.shop.post('batch', { batch: [completed({ userId: 'eva' }, 3)] });
-  expect(await warningsOf('shop')).toEqual([]);
-  await connected.shop.post('import', { batch: ['fay', 'gus'].map((userId) => completed({ userId }, 400)) });
-  expect(await warningsOf('shop')).toEqual(['old-fact']);
+it('takes the old messages of another key for history', async () => {
+  await connected.shop.post('batch', { batch: [completed({ userId: 'fay' }, 400)] });
+  expect(await changesOf('fay')).toEqual(['backfill-entered']);
+  await connected.shop.post('batch', { batch: [completed({ userId: 'fay' }, 3)] });
+  expect(await changesOf('fay')).toEqual(['backfill-entered', 'left']);
 });
 
-it('warns when a shop edits an old order that was never imported, unless its key is for history', async () => {
+it("takes a shop's edit of an unknown old order for history, and a late webhook for news", async () => {
   const { shop } = connected;
   await connected.send(editedOrder('hal@example.com'));
-  expect(await warningsOf('shopify')).toEqual(['old-fact']);
+  expect(await changesOf({ email: 'hal@example.com' })).toEqual(['backfill-entered']);
+  await connected.send(editedOrder('hal@example.com', 1, 1));
+  expect(await changesOf({ email: 'hal@example.com' })).toEqual(['backfill-entered', 'left']);
 
   await shop.connect('replay', { vendor: 'shopify' }, 'secret', { isHistory: true });
   await shop.deliver('replay', signed(...editedOrder('ida@example.com'), 'secret'));

@@ -30,6 +30,12 @@ function read(vendor: VendorName, topic: string, object: object, headers = {}) {
   return readDelivery({ vendor, shop: '' }, deliveryOf(vendor, topic, object, headers), NOW_MS);
 }
 
+it('dates a webhook from the future at its arrival', () => {
+  const order = { ...SHOPIFY_ORDER, updated_at: new Date(NOW_MS + 300_001).toISOString() };
+  const { writes } = Object(read('shopify', 'orders/updated', order));
+  expect(writes[0].report.asOfMs).toBe(NOW_MS);
+});
+
 describe('signatures', () => {
   it.for(VENDOR_NAMES)('of %s need one of the secrets and the raw body', (vendor) => {
     const delivery = deliveryOf(vendor, 'any', { name: 'Zoë' });
@@ -77,7 +83,6 @@ describe('a delivery', () => {
     ['api-version', '2025-01 lacks refunds', () => order({ refunds: undefined })],
     ['api-version', 'v3', () => read('woocommerce', 'order.created', { order: WOO_ORDER })],
     ['unreadable', 'total_price', () => order({ total_price: 'many' })],
-    ['unreadable', 'future', () => order({ updated_at: '2025-04-01T00:05:01Z' })],
     ['unreadable', 'no time', () => order({ updated_at: null })],
     ['no-customer', 'without a customer', () => order({ email: '', customer: null })],
     ['topic', '--mapping', () => read('shopify', 'products/create', { id: 9001 })],

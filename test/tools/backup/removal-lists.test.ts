@@ -113,7 +113,7 @@ it('the lines of one suppression are joined, and remove nothing', async () => {
   const customerId = `${HIDDEN_ID_PREFIX}id/1`;
   const suppressions = [5, 9, 5].map((atMs) => ({ customerId, atMs }));
   const list = await openRemovalsFile(await listOfSuppressions(customerId, suppressions), aScratch());
-  expect(await collect(list.suppressions())).toMatchObject([{ suppression: { customerId, atMs: 9 } }]);
+  expect(await collect(list.suppressions(0))).toMatchObject([{ suppression: { customerId, atMs: 9 } }]);
   expect(await collect(list.read())).toEqual([]);
 });
 

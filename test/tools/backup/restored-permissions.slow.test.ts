@@ -19,6 +19,8 @@ import {
   aMomentBetween,
   aShop,
   GIVEN,
+  LONG_AGO,
+  PURPOSE,
   revokeAfterBackup,
   type Shop,
   WITHDRAWN,
@@ -58,6 +60,27 @@ describe('no permission comes back', () => {
 
     await writeFile(file, text.replace('"name":"app"', '"name":"ape"'));
     expect((await (await aShop()).run('restore', first, '--removals', file)).stderr).toContain('was changed');
+  });
+
+  it('from a list, if a guest of the backup has signed up since, and has opted out as the user', async () => {
+    const profile = { consents: { [PURPOSE]: { given: true, at: LONG_AGO } } };
+    const { customerId: guestId } = await source.client.report({
+      source: 'shop',
+      email: 'gia@example.com',
+      profile,
+    });
+    for (const id of ['old', 'old-2']) await source.subscribe(id);
+    await source.client.link('old', 'old-2');
+    await aMomentBetween();
+    const first = await source.backUp(repository);
+    await source.client.report({ source: 'app', customerId: 'u-gia', profile: { email: 'gia@example.com' } });
+    for (const id of ['u-gia', 'old']) await source.client.append(id, WITHDRAWN);
+    const file = await source.list();
+    expect(await readFile(file, 'utf8')).not.toMatch(/u-gia|example/);
+    const target = await restored(first, '--removals', file);
+    expect(await target.consenting(guestId, 'old')).toEqual([]);
+    // The backup has this link, so the withdrawal stays with the customer who made it.
+    expect(await typesOf(target, 'old-2')).toEqual(['registered', GIVEN.type]);
   });
 
   it('from a list of removals that is older than the newest backup', async () => {

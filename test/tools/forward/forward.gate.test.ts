@@ -63,12 +63,15 @@ it('sends an event with the current contact data, and the digests of all linked 
 });
 
 it.each([
-  [[], ['new']],
-  [['--imported'], ['old', 'new']],
+  [[], ['consent-withdrawn', 'new']],
+  [['--imported'], ['old', 'consent-withdrawn', 'new']],
 ])('with %j, sends %j', async (words, expected) => {
   const { client, forward, tag, tags } = await start();
   await client.appendMany([
     { customerId: 'ana', events: { type: 'tagged', data: { tag: 'old' } }, imported: true },
+  ]);
+  await client.appendMany([
+    { customerId: 'ana', events: { type: 'consent-withdrawn', data: PURPOSE }, imported: true },
   ]);
   await tag('ana', 'new');
   forward(...words);

@@ -665,7 +665,8 @@ class Consumer(_Message):
     began_at_ms: int
     skips_imported: bool
     refusal_mode: int
-    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., beginning: Empty | None = ..., recorded_from_ms: int | None = ..., began_ago_ms: int | None = ..., began_at_ms: int | None = ..., skips_imported: bool | None = ..., refusal_mode: int | None = ...) -> None: ...
+    keeps_withdrawals: bool
+    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., beginning: Empty | None = ..., recorded_from_ms: int | None = ..., began_ago_ms: int | None = ..., began_at_ms: int | None = ..., skips_imported: bool | None = ..., refusal_mode: int | None = ..., keeps_withdrawals: bool | None = ...) -> None: ...
 
 class TakeEventsRequest(_Message):
     node_id: str

@@ -86,7 +86,7 @@ export function consentCases(
 
 function answerOf(
   consent: StatedConsent,
-  { consentSource, asOfMs, isDated, receivedAtMs = asOfMs }: ProfileStatement,
+  { consentSource, asOfMs, isDated, receivedAtMs = Infinity }: ProfileStatement,
   earlier: readonly Answer[],
 ): Answer {
   // No answer is dated past one that lies in the future, or it would outrank every opt-out until then.

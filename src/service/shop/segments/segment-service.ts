@@ -115,11 +115,6 @@ export class SegmentService {
       });
   }
 
-  /** Whether there was a segment when this node last read the definitions. */
-  get hasSegments(): boolean {
-    return this.definitions.latest.segments.length > 0;
-  }
-
   get evaluationCount(): number {
     return this.#router.evaluationCount;
   }

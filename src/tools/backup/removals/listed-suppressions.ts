@@ -34,8 +34,11 @@ export function suppressionLines({ customerId, events }: CustomerHistory): strin
   const suppression = isHidden ? suppressionOfEvents(customerId, events) : undefined;
   const optOuts = optOutsOfHistory(events);
   if (suppression === undefined && optOuts === undefined) return [];
-  const { hash, digest } = namedCustomer(customerId);
-  return [JSON.stringify({ removed: { hash, digest, streams: [], appends: [], suppression, optOuts } })];
+  return [lineOf({ ...namedCustomer(customerId), suppression, optOuts })];
+}
+
+export function lineOf({ hash, digest, suppression, optOuts }: RemovedCustomer): string {
+  return JSON.stringify({ removed: { hash, digest, streams: [], appends: [], suppression, optOuts } });
 }
 
 /** Parses a line that holds a suppression or opt-outs. Returns undefined for any other line. */
@@ -55,12 +58,24 @@ export function parseSuppressionLine(text: string): RemovedCustomer | undefined 
   }
 }
 
-/** Joins the lines of each customer. There are several after an interrupted answer, or for a long stream. */
-export async function* suppressionsInLines(lines: AsyncIterable<string>): AsyncGenerator<RemovedCustomer> {
+/**
+ * Joins the lines of each customer. There are several after an interrupted answer, or for a long stream.
+ * @param lostFromMs a linked customer's withdrawals are left out if the link is older, because it still passes them on
+ */
+export async function* suppressionsInLines(
+  lines: AsyncIterable<string>,
+  lostFromMs: number,
+): AsyncGenerator<RemovedCustomer> {
   const ofHash: RemovedCustomer[] = [];
   for await (const line of lines) {
     const customer = parseSuppressionLine(line);
     if (customer === undefined) continue;
+    if (customer.optOuts !== undefined) {
+      customer.optOuts = customer.optOuts.flatMap(({ linkedAtMs = lostFromMs, ...one }) =>
+        linkedAtMs < lostFromMs ? [] : one,
+      );
+      if (customer.optOuts.length === 0) continue;
+    }
     if (customer.hash !== ofHash[0]?.hash) yield* ofHash.splice(0).sort(compareCustomers);
     addSuppressions(ofHash, customer);
   }

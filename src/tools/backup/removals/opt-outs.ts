@@ -20,6 +20,8 @@ export const OPT_OUT = z.object({
   recordedAtMs: z.number(),
   revision: z.int(),
   appendId: z.hex(),
+  /** Only in a list: the withdrawal is that of another customer, who was linked to this one by this time. */
+  linkedAtMs: z.number().optional(),
 });
 export type OptOut = z.infer<typeof OPT_OUT>;
 
@@ -62,7 +64,9 @@ export function joinOptOuts(known: OptOut[] | undefined, found: OptOut[] | undef
     const other = latest.get(one.purpose) ?? one;
     const order = one.recordedAtMs - other.recordedAtMs || one.revision - other.revision;
     const isLast = order === 0 ? one.appendId > other.appendId : order > 0;
-    latest.set(one.purpose, { ...(isLast ? one : other), atMs: Math.max(other.atMs, one.atMs) });
+    const linkedAtMs = Math.max(other.linkedAtMs ?? 0, one.linkedAtMs ?? 0);
+    const atMs = Math.max(other.atMs, one.atMs);
+    latest.set(one.purpose, { ...(isLast ? one : other), atMs, ...(linkedAtMs > 0 && { linkedAtMs }) });
   }
   return [...latest.values()]
     .sort((one, other) => one.atMs - other.atMs || (one.purpose < other.purpose ? -1 : 1))

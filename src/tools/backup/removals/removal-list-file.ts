@@ -3,6 +3,7 @@
  * line also has a field `begin` and the last one a field `end`, so that a program that reads removals line by line meets no
  * other line unless the list is empty. `end` also has the accounts and write keys. Lists from before format 7 have neither field.
  */
+
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { z } from 'zod';
@@ -13,6 +14,7 @@ import type { CallOptions } from '../../../client/types.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { IDENTITY_AGGREGATE } from '../../../core/reserved-names.js';
 import { WRITE_KEYS_STREAM } from '../../../core/shop/write-keys.js';
 import { linesOf, parseHistoryLine } from '../../histories/history-lines.js';
 import { LineReader, type Line as TextLine } from '../../input/line-reader.js';
@@ -20,9 +22,15 @@ import { fileError } from '../../input/text-file.js';
 import { beforeNextAttempt } from '../pause.js';
 import { ClusterSnapshot } from '../take/cluster-snapshot.js';
 import { ACCESS, type Access, LiveKeys } from './access.js';
-import { parseSuppressionLine, suppressionLines, suppressionsInLines } from './listed-suppressions.js';
+import { inheritedOptOuts, type Links, linksAfter } from './inherited-opt-outs.js';
+import {
+  lineOf,
+  parseSuppressionLine,
+  suppressionLines,
+  suppressionsInLines,
+} from './listed-suppressions.js';
 import { LINE_BYTES_MAX, type RemovedCustomers } from './removal.js';
-import type { SpillStore } from './spill-store.js';
+import { SpillStore } from './spill-store.js';
 
 /** Attempts to read one partition's removals. A read can fail because the partition is split or loses its node. */
 const ATTEMPTS_MAX = 5;
@@ -43,7 +51,7 @@ export async function* removalLines(admin: AdminClient, callOptions: CallOptions
   let count = 0;
   let line: Line = { begin: { clusterId } };
   const seen: Seen = { keys: new LiveKeys(), knownUntilMs: Number.POSITIVE_INFINITY };
-  for await (const text of unmarkedLines(admin, clusterId, seen, callOptions)) {
+  for await (const text of linesWithHeirs(listedHistories(admin, clusterId, seen, callOptions))) {
     if (count++ > 0) {
       yield JSON.stringify(line);
       line = {};
@@ -75,13 +83,66 @@ async function accessOf(
   return { knownUntilMs, accounts: snapshot.description.accounts, keyEvents: keys.events };
 }
 
-/** Yields the list's lines without `begin` and `end`. After an interrupted answer, some lines may be repeated. */
-async function* unmarkedLines(
+/** One line of the list, or one customer's links. */
+type Listed = { hash: number; line: string } | Links;
+
+/**
+ * Yields the list's lines without `begin` and `end`. A withdrawal is listed for the linked customers too, because the
+ * backup may lack the link, or the customer who has withdrawn.
+ */
+async function* linesWithHeirs(histories: AsyncIterable<CustomerHistory>): AsyncGenerator<string> {
+  const spill = new SpillStore();
+  try {
+    const listed = await spill.keep(listedIn(histories));
+    const lines = async function* () {
+      for await (const one of listed) if ('line' in one) yield one.line;
+    };
+    const links = async function* () {
+      for await (const one of listed) if ('links' in one) yield one;
+    };
+    const heirs = await inheritedOptOuts({ [Symbol.asyncIterator]: links }, suppressionsInLines(lines(), 0));
+    let at = 0;
+    for await (const one of listed) {
+      while (at < heirs.length && heirs[at]!.hash < one.hash) yield lineOf(heirs[at++]!);
+      if ('line' in one) yield one.line;
+    }
+    yield* heirs.slice(at).map(lineOf);
+  } finally {
+    await spill.close();
+  }
+}
+
+async function* listedIn(histories: AsyncIterable<CustomerHistory>): AsyncGenerator<Listed> {
+  const ofHash = new Map<string, Links>();
+  const linked = function* () {
+    yield* ofHash.values().filter(({ links }) => links.length > 0);
+    ofHash.clear();
+  };
+  let lastHash = 0;
+  for await (const history of histories) {
+    const { customerId, customerHash: hash, events } = history;
+    if (hash !== lastHash) yield* linked();
+    lastHash = hash;
+    for (const line of events.length === 0 ? linesOf(history) : suppressionLines(history))
+      yield { hash, line };
+    for (const event of events.filter(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE)) {
+      const known = ofHash.get(customerId);
+      const links = linksAfter(known?.links ?? [], event);
+      // A device's link passes nothing on, so its time does not count.
+      const linkedAtMs = links.length > (known?.links.length ?? 0) ? event.recordedAtMs : known?.linkedAtMs;
+      ofHash.set(customerId, { customerId, hash, links, linkedAtMs });
+    }
+  }
+  yield* linked();
+}
+
+/** After an interrupted answer, some histories may be repeated. */
+async function* listedHistories(
   admin: AdminClient,
   clusterId: string,
   seen: Seen,
   callOptions: CallOptions,
-): AsyncGenerator<string> {
+): AsyncGenerator<CustomerHistory> {
   let reached = 0;
   for (let [start, attempt] = [0, 1]; ;) {
     try {
@@ -109,7 +170,7 @@ async function* unmarkedLines(
           if (history.customerHash < reached) continue;
           reached = history.customerHash;
           if (history.customerId === WRITE_KEYS_STREAM.customerId) seen.keys.read(history.events);
-          else yield* history.events.length === 0 ? linesOf(history) : suppressionLines(history);
+          else yield history;
         }
       }
       [start, attempt] = [end, 1];
@@ -128,7 +189,8 @@ export interface RemovalsFile {
   readonly access: Access | undefined;
   /** Yields the removals from a copy that was made on opening, so later changes to the file have no effect. */
   read(): AsyncGenerator<CustomerHistory>;
-  suppressions(): RemovedCustomers;
+  /** @param lostFromMs the restore lacks what was recorded from this time on */
+  suppressions(lostFromMs: number): RemovedCustomers;
 }
 
 /** @throws INVALID_ARGUMENT if the file is empty, truncated, changed, or not a list of removals */
@@ -149,7 +211,7 @@ export async function openRemovalsFile(path: string, spill: SpillStore): Promise
         if (removal !== undefined) yield removal;
       }
     },
-    suppressions: () => suppressionsInLines(lines),
+    suppressions: (lostFromMs) => suppressionsInLines(lines, lostFromMs),
   };
 }
 

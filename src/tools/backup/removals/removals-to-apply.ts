@@ -105,7 +105,8 @@ async function gather(
   const ofChain = untilMs === undefined ? undefined : await removalsInChain(chain, spill, signal);
   const ofRepository = ignoreLedger ? withoutOptOuts(ofChain ?? none) : union(ofChain ?? none, recorded);
   // The removals are left out last, because a redaction on either side applies to the opt-outs of both.
-  const ofList = union(listed, file?.suppressions() ?? none);
+  const takenAtMs = chain.at(-1)!.manifest.parts.map(({ takenAt }) => Date.parse(takenAt));
+  const ofList = union(listed, file?.suppressions(Math.min(untilMs ?? Infinity, ...takenAtMs)) ?? none);
   const wanted = await spill.keep(onlySuppressions(union(ofRepository, ofList)));
   const suppressions = (await suppressesAnybody(wanted)) ? wanted : undefined;
   if (ignoreLedger)

@@ -6,19 +6,14 @@
 
 import { CUSTOMER } from '../../../core/access/caller.js';
 import { IDENTITY_AGGREGATE, LINK_EVENTS } from '../../../core/reserved-names.js';
-import { asBuffer, parseJsonBytes } from '../../../lib/binary/bytes.js';
+import { asBuffer } from '../../../lib/binary/bytes.js';
 import { streamOf } from '../../../partition/backup/backup-rows.js';
 import type { Backup } from '../format/manifest.js';
 import { partOf } from '../merge/merged-histories.js';
 import { mergedRows } from '../merge/merged-rows.js';
-import { datedEventsOf, joinOptOuts, type OptOut } from '../removals/opt-outs.js';
-import {
-  compareCustomers,
-  HashLookup,
-  namedCustomer,
-  type RemovedCustomers,
-  union,
-} from '../removals/removal.js';
+import { inheritedOptOuts, type Links, linksAfter } from '../removals/inherited-opt-outs.js';
+import { datedEventsOf } from '../removals/opt-outs.js';
+import { type RemovedCustomers, union } from '../removals/removal.js';
 import type { SpillStore } from '../removals/spill-store.js';
 import { unlessStopped } from '../removals/tombstones.js';
 
@@ -31,15 +26,9 @@ interface Restore {
 }
 
 /** What one customer has in the newest backup, and lacks after the restore. */
-interface LostChanges {
-  readonly customerId: string;
-  readonly hash: number;
-  links: string[];
+interface LostChanges extends Links {
   hasMoved: boolean;
 }
-
-/** @limit backup Links in a row, all made after the restored backup, over which a withdrawal is passed on. Customers beyond them keep their consents. */
-const LOST_LINKS_MAX = 8;
 
 const ADDRESS_EVENTS = ['registered', 'email-changed', 'phone-changed'];
 const EVENT_BYTES = [...LINK_EVENTS, ...ADDRESS_EVENTS].map((type) => Buffer.from(type));
@@ -61,39 +50,11 @@ export async function followLostChanges(
   const movedIds = async function* () {
     for await (const { customerId, hasMoved } of changes) if (hasMoved) yield customerId;
   };
-  const inherited = [...(await inheritedOptOuts(changes, logged))]
-    .map(([customerId, optOuts]) => ({ ...namedCustomer(customerId), optOuts }))
-    .sort(compareCustomers);
-  const kept = await restore.spill.keep(inherited);
+  const kept = await restore.spill.keep(await inheritedOptOuts(changes, logged));
   return {
     suppressions: { [Symbol.asyncIterator]: () => union(logged, kept) },
     movedIds: byAddress ? await restore.spill.keep(movedIds()) : undefined,
   };
-}
-
-async function inheritedOptOuts(
-  changes: AsyncIterable<LostChanges>,
-  logged: RemovedCustomers,
-): Promise<Map<string, OptOut[]>> {
-  const inherited = new Map<string, OptOut[]>();
-  for (let [round, hasGrown] = [0, true]; hasGrown && round < LOST_LINKS_MAX; round++) {
-    hasGrown = false;
-    // The log's own opt-outs are all passed on in the first round.
-    const lookup = round === 0 ? new HashLookup(logged) : undefined;
-    for await (const { customerId, hash, links } of changes) {
-      if (links.length === 0) continue;
-      const own = (await lookup?.at(hash))?.find(({ digest }) => digest === namedCustomer(customerId).digest);
-      const optOuts = joinOptOuts(own?.optOuts, inherited.get(customerId));
-      if (optOuts === undefined) continue;
-      for (const linkedId of links) {
-        const known = inherited.get(linkedId) ?? [];
-        const all = joinOptOuts(known, optOuts)!;
-        hasGrown ||= JSON.stringify(all) !== JSON.stringify(known);
-        inherited.set(linkedId, all);
-      }
-    }
-  }
-  return inherited;
 }
 
 async function* lostChanges(newest: readonly Backup[], restore: Restore): AsyncGenerator<LostChanges> {
@@ -116,11 +77,7 @@ async function* lostChanges(newest: readonly Backup[], restore: Restore): AsyncG
           ofHash.push(changes);
         }
         changes.hasMoved ||= isMove;
-        if (isMove) continue;
-        const other: { customerId: string; isAnonymous?: boolean } = Object(parseJsonBytes(data));
-        changes.links = changes.links.filter((id) => id !== other.customerId);
-        // Several persons can share a device, so no withdrawal is passed on to one.
-        if (type === 'linked' && !other.isAnonymous) changes.links.push(other.customerId);
+        if (isLink) changes.links = linksAfter(changes.links, { type, data });
       }
     }
   }
