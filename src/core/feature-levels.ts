@@ -18,6 +18,8 @@ export const FEATURE_LEVELS = {
   anyAggregate: 13,
   /** The cluster records its model and refuses a node with a wrong one. Segments follow the model's code. */
   recordedModel: 13,
+  /** A consent that is restated after a link keeps its date, and has its time for the person in `mergedAtMs`. */
+  consentOrder: 13,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

@@ -17,7 +17,12 @@ const ADVICE =
   'OTHER_REFUSALS, and a use that names no flag in WITHOUT_FLAG. The numbers below are the sums of these lists';
 
 /** Below the flag's level, these uses keep an old behaviour. */
-const OLD_BEHAVIOURS: UsesByFlag = { recordedModel: 5, anyAggregate: 1, wholeSubscriptions: 1 };
+const OLD_BEHAVIOURS: UsesByFlag = {
+  consentOrder: 1,
+  recordedModel: 5,
+  anyAggregate: 1,
+  wholeSubscriptions: 1,
+};
 
 /** These uses refuse, through a table or with an error of their own. */
 const OTHER_REFUSALS: UsesByFlag = {};

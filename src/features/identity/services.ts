@@ -17,6 +17,7 @@ export interface IdentityEnvironment extends ReadingsEnvironment, HiddenIdsEnvir
   readonly logger?: Logger;
   /** Whether rows must be fetched from a database server. Default: no. */
   isStoreRemote?(): boolean;
+  featureLevel?(): number;
 }
 
 /** What the calls about people share on one node. */

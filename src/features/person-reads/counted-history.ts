@@ -16,11 +16,18 @@ import {
   withOrderAt,
   withStatedTimes,
 } from '../../core/shop/order-times.js';
+import { movedConsents } from '../../core/shop/profile/consent-order.js';
 import { NOTE_EVENT, type SaleEvent } from '../../core/shop/sales/report.js';
 import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { utf8Bytes } from '../../lib/binary/bytes.js';
 import { LedgerLoader } from '../base/ledger-loader.js';
-import { isUnconfirmedProfile, type MergeContext, outlineOf, uncountedEvents } from './merge-events.js';
+import {
+  CONSENT_EVENTS,
+  isUnconfirmedProfile,
+  type MergeContext,
+  outlineOf,
+  uncountedEvents,
+} from './merge-events.js';
 import type { MergedHistory } from './merged-history.js';
 
 type Place = Pick<RecordedEvent, 'customerId' | 'revision'>;
@@ -47,6 +54,7 @@ export class CountedEvents {
   readonly #skipped = new ByEvent<true>();
   readonly #voided = new ByEvent<true>();
   readonly #adjustments = new ByEvent<Adjustment[]>();
+  readonly #mergedAtMs = new ByEvent<number>();
   #hasVoids = false;
   /** An event for the fold that states the times of the person's orders. It follows the stored event at its place. */
   readonly #timeRepair = new ByEvent<RecordedEvent>();
@@ -71,6 +79,8 @@ export class CountedEvents {
       yield undefined;
     }
     for (const event of uncountedEvents(outlines, mergeContext)) this.#skipped.set(event, true);
+    const consents = outlines.filter(({ type }) => CONSENT_EVENTS.includes(type));
+    for (const [event, atMs] of movedConsents(consents)) this.#mergedAtMs.set(event, atMs);
     if (this.#hasVoids && hasBuiltInFields(aggregate)) yield* this.#repairOrderTimes();
   }
 
@@ -84,6 +94,8 @@ export class CountedEvents {
   }
 
   #adjusted(stored: RecordedEvent): RecordedEvent[] {
+    const occurredAtMs = this.#mergedAtMs.get(stored);
+    if (occurredAtMs !== undefined) return [{ ...stored, occurredAtMs }];
     const events = this.#skipped.get(stored) ? [] : [stored];
     for (const adjustment of this.#adjustments.get(stored) ?? []) events.push({ ...stored, ...adjustment });
     return events;

@@ -89,7 +89,7 @@ type Occurrence = Pick<FoldedEvent, 'customerId' | 'occurredAtMs'>;
  */
 export type SharedTopic = 'sales' | 'consents';
 
-const CONSENT_EVENTS = ['consent-given', 'consent-withdrawn'];
+export const CONSENT_EVENTS = ['consent-given', 'consent-withdrawn'];
 
 export function sharedTopicOf({ aggregateType, type }: RecordedEvent): SharedTopic | undefined {
   if (aggregateType !== 'customer') return undefined;
@@ -144,7 +144,8 @@ export function outlineOf(recorded: RecordedEvent): MergedEvent | undefined {
   if (!['closed', 'merged-into', ...CONSENT_EVENTS].includes(type)) return undefined;
   const event = foldedEvent(recorded);
   const { purpose, customerId } = Object(event.data);
-  const metadata = event.metadata.list === undefined ? {} : { list: true };
+  const { list, mergedAtMs } = event.metadata;
+  const metadata = { list: list === undefined ? undefined : true, mergedAtMs };
   return Object.assign(event, { isImported, data: { purpose, customerId }, metadata });
 }
 
@@ -171,6 +172,7 @@ export function uncountedEvents(events: readonly MergedEvent[], mergeContext: Me
  * which says nothing about when the consent was given.
  */
 function isUndatedImport({ isImported, isTimeGiven, occurredAtMs, metadata }: MergedEvent): boolean {
+  if (metadata.mergedAtMs !== undefined) return false;
   return (
     occurredAtMs === UNDATED_AT_MS || (!isTimeGiven && (isImported === true || metadata.list !== undefined))
   );

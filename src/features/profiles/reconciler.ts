@@ -5,6 +5,7 @@
  * docs/internals/decisions/0072-the-cluster-finishes-a-sale.md.
  */
 import type { CallContext, WriteRequest } from '../../core/customer-store.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { isRuleError } from '../../core/model/rule-errors.js';
 import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
@@ -49,6 +50,8 @@ export interface ReconcilerParts {
   readonly model: Model;
   readonly clock: Clock;
   readonly marks: Marks;
+  /** Default: the cluster has this release's level. */
+  featureLevel?(): number;
   personOf(recipient: Recipient, context: CallContext): Promise<ProfiledPerson>;
 }
 
@@ -262,6 +265,7 @@ export class Reconciler {
     const consents = dueConsents(profiles, {
       purposes: purposesOf(all),
       mayGive,
+      movesEvents: (this.#parts.featureLevel?.() ?? FEATURE_LEVEL) < FEATURE_LEVELS.consentOrder,
       leaving: heirIds ? all.filter((one) => !profiles.includes(one)) : [],
       isHeir: ({ customerId }) => heirIds?.includes(customerId) === true,
       canRestate: isAllowed,

@@ -74,6 +74,7 @@ export class Shop implements NodeFeatures {
       readCustomer: (wanted, context) => host.readCustomer(wanted, context),
       readCopies,
       isStoreRemote: () => engine.storage.remote !== undefined,
+      featureLevel: () => engine.catalog.featureLevel,
       model,
       clock,
       random,

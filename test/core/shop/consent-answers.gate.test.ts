@@ -5,6 +5,7 @@ import { customer } from '../../../src/core/shop/customer.js';
 import { type CustomerState, noCustomer } from '../../../src/core/shop/customer-state.js';
 import type { ProfileChange, ProfileEvent } from '../../../src/core/shop/profile/change.js';
 import { consentDoubts } from '../../../src/core/shop/profile/consent-doubts.js';
+import { movedConsents } from '../../../src/core/shop/profile/consent-order.js';
 import type { ProfileStatement } from '../../../src/core/shop/profile/decide.js';
 import { decideConsents, isConsentRepeat } from '../../../src/core/shop/profile/decide-consents.js';
 import { dueConsents } from '../../../src/core/shop/profile/due-consents.js';
@@ -73,9 +74,18 @@ class Profile {
 }
 
 function isMailed(person: readonly Profile[]): boolean {
-  const streams = person.map(({ events }) => [...events]);
+  const streams = person.map(({ events }, at) =>
+    events.map(
+      (event) =>
+        ({ metadata: {}, ...event, customerId: `${at}`, isTimeGiven: true }) as FoldedEvent & ProfileEvent,
+    ),
+  );
+  const moved = new Map(movedConsents(streams.flat()));
   const order = mergedOrder(streams.map((events) => events.map(({ occurredAtMs }) => occurredAtMs)));
-  const { news } = fold([...order].map((at) => streams[at]!.shift()!)).consents;
+  const merged = [...order].map((at) => streams[at]!.shift()!);
+  const { news } = fold(
+    merged.map((one) => ({ ...one, occurredAtMs: moved.get(one) ?? one.occurredAtMs })),
+  ).consents;
   return news !== undefined && news.withdrawnAtMs === undefined;
 }
 
@@ -138,6 +148,18 @@ it('gives the consent of the oracle after each statement, link and unlink', asyn
       ],
     ],
   });
+});
+
+it('at level 12 moves the event itself, because older nodes merge by its time', () => {
+  const person = [new Profile(), new Profile()];
+  const sayings: Saying[] = [
+    { customerAt: 0, source: 'shop', word: 'still yes', atMs: 20 },
+    { customerAt: 1, source: 'mailer', word: 'opted out', atMs: 5 },
+  ];
+  for (const [at, own] of person.entries()) own.write(decideConsents(own, [], statementOf(sayings[at]!)));
+  expect(dueConsents(person, { ...GIVING, movesEvents: true }).flatMap(({ events }) => events)).toEqual([
+    { type: 'consent-withdrawn', data: { purpose: 'news' }, occurredAtMs: 21 },
+  ]);
 });
 
 it('appends nothing for linked customers whose decisions all have their own, distinct times', async () => {

@@ -22,6 +22,8 @@ export const RESTATED = { restated: true } as const;
 /** A field's value that must be appended, with the time that its event gets. */
 export interface NewFact extends Fact {
   readonly eventAtMs: number;
+  /** For a consent: the later time at which it counts among linked customers. See `consent-order.ts`. */
+  readonly mergedAtMs?: number;
 }
 
 export function eventTypeOf({ kind, name, value }: Fact): string {
@@ -36,6 +38,7 @@ export function eventsOf(facts: readonly NewFact[]): ProfileEvent[] {
     type: eventTypeOf(fact),
     data,
     occurredAtMs: fact.eventAtMs,
+    ...(fact.mergedAtMs !== undefined && { metadata: { ...RESTATED, mergedAtMs: fact.mergedAtMs } }),
   });
   const ofKind = (kind: Fact['kind']) => facts.filter((fact) => fact.kind === kind);
   const traits = [...Map.groupBy(ofKind('traits'), ({ eventAtMs }) => eventAtMs).values()];

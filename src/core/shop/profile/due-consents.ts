@@ -4,8 +4,8 @@
  *
  * Invariants:
  * - A withdrawal is restated in its own customer's stream, so it leaves the person with that customer.
- * - A withdrawal's new time outlasts the link. So it is moved past a yes only if it ends that yes, or if the yes is the
- *   person's last event, apart from restatements of a yes that counts.
+ * - A withdrawal's `mergedAtMs` also applies after later links. So it is moved past a yes only if it ends that yes, or
+ *   if the yes is the person's last event, apart from restatements of a yes that counts.
  */
 import type { Withdrawal } from '../suppression.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -21,6 +21,7 @@ import {
   latestMs,
   originOf,
 } from './consent-answers.js';
+import { mergedAtMsOf, mergedTimes } from './consent-order.js';
 import { dueFact, purposesOf } from './decide-consents.js';
 import type { StatedTimes, StoredFact, StoredProfile } from './facts.js';
 import { timeAfter } from './restate.js';
@@ -37,11 +38,17 @@ export interface Weighing<Profile> {
   readonly mayGive?: boolean | undefined;
   /** The customers that are about to leave the person. Each heir gets their answers against a consent. */
   readonly leaving?: readonly ConsentProfile[];
+  /** Whether some node's merge may ignore `mergedAtMs`. The event itself then gets that time. */
+  readonly movesEvents?: boolean;
   isHeir?(profile: Profile): boolean;
   canRestate?(profile: Profile, fact: NewFact): boolean;
 }
 
 type DueFact = StoredFact & NewFact;
+
+interface TimedRecord extends ConsentRecord {
+  readonly times: StatedTimes;
+}
 
 export interface DueChange extends ProfileChange {
   /** The purposes in which one of the customer's `optOuts` ends the person's consent. */
@@ -51,7 +58,7 @@ export interface DueChange extends ProfileChange {
 /** Returns the change that each of a person's profiles needs, so that the person's state has the right consents. */
 export function dueConsents<Profile extends ConsentProfile>(
   profiles: readonly Profile[],
-  { leaving = [], mayGive, isHeir, canRestate, purposes }: Weighing<NoInfer<Profile>> = {},
+  { leaving = [], mayGive, movesEvents, isHeir, canRestate, purposes }: Weighing<NoInfer<Profile>> = {},
 ): DueChange[] {
   const changes = profiles.map(() => ({ facts: [] as NewFact[], times: {}, optedOut: [] as string[] }));
   for (const purpose of purposes ?? purposesOf([...profiles, ...leaving])) {
@@ -68,15 +75,21 @@ export function dueConsents<Profile extends ConsentProfile>(
       ...optOuts[at]!,
       ...(isHeir?.(profile) ? bequest.filter((answer) => isLacking(answer, stored[at]!)) : []),
     ]);
-    const records = stored.map(({ fact, answers }, at) => ({ fact, answers: [...answers, ...added[at]!] }));
-    const ordered = orderedFacts(records);
+    const records = stored.map(({ fact, answers }, at) => ({
+      fact,
+      answers: [...answers, ...added[at]!],
+      times: profiles[at]!.times,
+    }));
+    const ordered = orderedFacts(records, movesEvents);
     // A yes is restated while the person has the consent, or the withdrawal of another yes could override it.
-    const isWhole = mayGive || (endsWithYes(stored) && ordered.some((fact) => fact?.value === false));
+    const isWhole = mayGive || (endsWithYes(records) && ordered.some((fact) => fact?.value === false));
     for (const [at, { fact: known, answers }] of records.entries()) {
       const [due, change] = [ordered[at], changes[at]!];
       const isAdded = added[at]!.length > 0;
       const isDue = due && (isWhole || (isAdded && !due.value)) && canRestate?.(profiles[at]!, due) !== false;
       if (isDue) change.facts.push(due);
+      if (isDue && due.mergedAtMs !== undefined)
+        Object.assign(change.times, mergedTimes(due, due.mergedAtMs));
       if (isDue || isAdded)
         Object.assign(change.times, consentTimes(profiles[at]!, { fact: isDue ? due : known, answers }));
       if (optOuts[at]!.length > 0 && known.value && inForce(answersIn(records)).length === 0)
@@ -167,17 +180,18 @@ function isLacking({ kind, source, account, atMs }: Answer, { answers }: Consent
 }
 
 /** Whether the person's latest event may be a yes. */
-function endsWithYes(records: readonly ConsentRecord[]): boolean {
-  const lastMs = lastEventMs(records);
-  return records.some(({ fact }) => fact.value && fact.eventAtMs === lastMs);
+function endsWithYes(records: readonly TimedRecord[]): boolean {
+  const lastMs = Math.max(...records.map(mergedMs));
+  return records.some((record) => record.fact.value && mergedMs(record) === lastMs);
 }
 
-function lastEventMs(records: readonly ConsentRecord[]): number {
-  return Math.max(...records.flatMap(({ fact }) => fact.eventAtMs ?? []));
+/** Returns the time at which a consent counts in the person's fold. */
+function mergedMs({ fact, times }: Pick<TimedRecord, 'fact' | 'times'>): number {
+  return Math.max(fact.eventAtMs ?? Number.NEGATIVE_INFINITY, mergedAtMsOf(times, fact));
 }
 
 /** Returns the fact to append for each record, if any, so that the fold of all records agrees with their answers. */
-function orderedFacts(records: readonly ConsentRecord[]): (DueFact | undefined)[] {
+function orderedFacts(records: readonly TimedRecord[], movesEvents = false): (DueFact | undefined)[] {
   const facts = records.map((): DueFact | undefined => undefined);
   const all = answersIn(records);
   const unasked = all.filter(({ kind }) => kind === 'unasked');
@@ -185,12 +199,12 @@ function orderedFacts(records: readonly ConsentRecord[]): (DueFact | undefined)[
   // A yes that counts is restated first. A repeat of an interrupted call must see the time that it had before.
   const lastAtMs = Math.max(
     ...ranked.map(({ at, fact, rank }) =>
-      Math.min(lastEventMs([records[at]!]), rank === 2 ? fact.statedAtMs : Number.POSITIVE_INFINITY),
+      Math.min(mergedMs(records[at]!), rank === 2 ? fact.statedAtMs : Number.POSITIVE_INFINITY),
     ),
   );
   const overridden: ConsentRecord[] = [];
   for (const { at, fact } of ranked.sort((one, other) => one.rank - other.rank)) {
-    const { fact: known, answers } = records[at]!;
+    const { fact: known, answers, times } = records[at]!;
     if (fact.eventAtMs === null) continue;
     // An `unasked` can end a yes or rescue a listed one, and its customer may leave. So check both with and
     // without the `unasked` answers.
@@ -201,13 +215,15 @@ function orderedFacts(records: readonly ConsentRecord[]): (DueFact | undefined)[
         isDefeatedBy(other, answers) ||
         isDefeatedBy(other, [...answers, ...unasked]),
     );
+    const merged = { ...fact, eventAtMs: mergedMs({ fact, times }) };
     const afterMs = timeAfter(
       rivals.map((rival) => rival.fact),
-      fact,
+      merged,
     );
-    const due = { ...fact, eventAtMs: afterMs ?? fact.eventAtMs };
-    overridden.push({ fact: due, answers });
-    if (due.value !== known.value || due.eventAtMs !== known.eventAtMs) facts[at] = due;
+    overridden.push({ fact: { ...merged, eventAtMs: afterMs ?? merged.eventAtMs }, answers });
+    const due = { ...fact, eventAtMs: fact.eventAtMs };
+    if (afterMs !== undefined) facts[at] = { ...due, [movesEvents ? 'eventAtMs' : 'mergedAtMs']: afterMs };
+    else if (due.value !== known.value || due.eventAtMs !== known.eventAtMs) facts[at] = due;
   }
   return facts;
 }
