@@ -30,12 +30,20 @@ export type OverviewRequest = ValueOf<typeof getPersonOverviewCodec.request>;
 export type PersonOverview = ValueOf<typeof getPersonOverviewCodec.response>;
 export type IncludedAggregate = PersonOverview['aggregates'][number];
 
-/** Removes `lastSeenAt` for a caller who may not read `activity`, the aggregate that it comes from. */
-const filterLastSeen: Filter<ListPersonsRequest, Promise<PersonPage>> =
+/**
+ * Removes `lastSeenAt` for a caller who may not read `activity`, the aggregate that it comes from. For a masked caller,
+ * it removes an email address that is only a customer id, because the mask may hide the person's real one.
+ */
+const filterRows: Filter<ListPersonsRequest, Promise<PersonPage>> =
   (listPersons, access) => async (request, context) => {
     const page = await listPersons(request, context);
-    if (access.callerOf(context.principal)?.has('read', ACTIVITY) !== false) return page;
-    return { ...page, persons: page.persons.map(({ lastSeenAt: _, ...person }) => person) };
+    const caller = access.callerOf(context.principal);
+    const persons = page.persons.map((person) => ({
+      ...person,
+      ...(caller?.has('read', ACTIVITY) === false && { lastSeenAt: undefined }),
+      ...(caller?.rights.masked && person.customerIds.includes(person.email ?? '') && { email: undefined }),
+    }));
+    return { ...page, persons };
   };
 
 export const DIRECTORY_CALLS = {
@@ -45,7 +53,7 @@ export const DIRECTORY_CALLS = {
     codec: listPersonsCodec,
     route: 'any_node',
     right: (caller) => caller.need('read', CUSTOMER),
-    filter: filterLastSeen,
+    filter: filterRows,
   }),
 
   getPersonOverview: call({

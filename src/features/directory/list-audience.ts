@@ -65,15 +65,12 @@ export async function membersOf(
         : await readings.run(context, (reading) => readRow(uncheckedCalls(), personId, reading));
       for (const id of whole?.customerIds ?? [])
         if (id !== personId && presumedKind(id) !== 'anonymous') member ??= await memberOf(id, context);
-      return (
-        member && ((row) => (isByConsent && row.customerIds.length > 1 ? withContactOf(member, row) : row))
-      );
+      return member && ((row) => (isByConsent ? withContactOf(member, row) : row));
     },
   };
 }
 
-/** A mailing list shows only the addresses of a linked person that its consents cover. */
-function withContactOf({ name, email, phone }: SegmentMember, row: ListedPerson): ListedPerson {
-  const isReachable = email !== '' || phone !== undefined;
-  return { ...row, name: isReachable ? name || undefined : row.name, email: email || undefined, phone };
+/** A mailing list shows only the addresses that its consents cover. */
+function withContactOf({ email, phone }: SegmentMember, row: ListedPerson): ListedPerson {
+  return { ...row, email: email || undefined, phone };
 }

@@ -1,14 +1,13 @@
 import type { Calls } from '../../api/calls.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
-import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import type { Person } from '../../core/shop/people.js';
 import type { ListedPerson } from '../../core/shop/person-directory.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { Reading } from '../base/reading/reading.js';
-import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
+import { contactIn } from '../identity/person-contact.js';
 import { netSalesInState } from './net-sales.js';
 
 /**
@@ -43,21 +42,14 @@ function rowOf(person: Person): ListedPerson {
   // An aggregate that is not merged has a state for each customer.
   const stored = [person, ...customers].find(({ state }) => state.length > 0)?.state;
   const state = Object(stored && parseJsonBytes(stored));
-  const identifiers = customers.flatMap((customer) => customer.identifiers);
-  const contact = (field: string) => {
-    const text =
-      Object(state.profile)[field] ?? state[field] ?? identifiers.find(({ kind }) => kind === field)?.value;
-    const isShown = typeof text === 'string' && text !== '' && text !== RETRACTED_ADDRESS;
-    return isShown ? text.slice(0, CONTACT_LENGTH_MAX) : undefined;
-  };
+  const { name, email, phone } = contactIn(state, customers);
   const row: ListedPerson = {
     id: personId,
     customerIds: customers.map(({ customerId }) => customerId),
     anonymous: customers.every(({ kind }) => kind === 'anonymous') || undefined,
-    name: contact('name'),
-    // The identifier of a deleted address stays, but must not be listed in its place.
-    email: hasDeletedEmail(state) ? undefined : contact('email'),
-    phone: contact('phone'),
+    name: name?.slice(0, CONTACT_LENGTH_MAX),
+    email: email?.slice(0, CONTACT_LENGTH_MAX),
+    phone: phone?.slice(0, CONTACT_LENGTH_MAX),
   };
   if (stored === undefined || !hasBuiltInFields(person)) return row;
   return Object.assign(row, figuresInState(state), { traits: state.profile?.traits });

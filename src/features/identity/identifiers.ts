@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { normalEmail, normalPhone, spelledEmail, trimmed } from '../../core/model/normal-forms.js';
 import { HIDDEN_ID_PREFIX } from '../../core/reserved-names.js';
-import { isEmail, isJunkEmail } from '../../core/shop/email-address.js';
+import { isJunkEmail, spellsAddress } from '../../core/shop/email-address.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { isPlaceholderId } from '../../core/shop/placeholder-ids.js';
 import { vendorOfKind } from '../../core/shop/vendors.js';
@@ -111,13 +111,11 @@ export function nameOf({ kind, value }: Identifier): string {
   return `${kind} ${kind === EMAIL ? normalEmail(value) : value}`;
 }
 
-/** Whether the text is both a valid customer id and a usable email address, in any spelling that an import has given ids. */
+/** Whether the text is both a valid customer id and a usable email address. */
 export function isAddressId(text: string): boolean {
-  if (!isEmail(text)) return false;
-  const { value, spelling = value } = emailIdentifier(text);
   return (
-    !isJunk({ kind: EMAIL, value }) &&
-    text === spelling &&
+    spellsAddress(text) &&
+    normalEmail(text).length <= IDENTITY_LIMITS.identifierLengthMax &&
     utf8SizeBytes(text) <= LIMITS.customerIdBytesMax &&
     !text.startsWith(HIDDEN_ID_PREFIX)
   );

@@ -22,14 +22,12 @@ import { type CustomerParts, currentCustomer } from '../base/read-built-in-custo
 import type { ReservedStreams } from '../base/reserved-streams.js';
 import { type CustomerIdentity, lostAddresses } from './customer-identities.js';
 import { EMAIL, isAddressId } from './identifiers.js';
+import { RETRACTED_ADDRESS } from './person-contact.js';
 
 interface Services extends CustomerParts {
   readonly streams: ReservedStreams;
   readonly updates: Updates;
 }
-
-/** Replaces a contact that was taken out of a profile. The event must stay valid, so it has the form of an address. */
-export const RETRACTED_ADDRESS = 'unknown@redacted.invalid';
 
 /** The append options with which `complete` may store an address as a customer's first event. */
 export type FirstWrite = Pick<AppendRequest, 'notRemovedAfter' | 'isImported'>;

@@ -39,7 +39,7 @@ import {
   type ReservedStreams,
   STREAM_EXISTS,
 } from '../base/reserved-streams.js';
-import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
+import { RETRACTED_ADDRESS } from '../identity/person-contact.js';
 import { statedTimes } from '../identity/stated-times.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
 

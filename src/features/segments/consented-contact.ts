@@ -1,10 +1,8 @@
 /**
- * Chooses the addresses for a list that rests on a consent. docs/reference/segments.md states the rule.
+ * Decides whether consents cover a person's addresses. docs/reference/segments.md states the rule.
  *
- * - Of several customers who have agreed, the one with the person's address is listed, or else the first address in
- *   alphabetical order.
- * - A customer without an address in its profile is listed with its `email` identifier, if the person has an address
- *   and the customer's was not deleted. Of several identifiers, only one that equals the person's address is used.
+ * A consent covers the address in its own customer's profile. For a customer without one, it covers the addresses that
+ * identify the customer.
  */
 
 import { CUSTOMER } from '../../core/access/caller.js';
@@ -14,19 +12,15 @@ import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerKind, Identifier, Link } from '../../core/shop/people.js';
+import { mergedAtMsOf } from '../../core/shop/profile/consent-order.js';
+import type { StatedTimes } from '../../core/shop/profile/facts.js';
 import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Reading } from '../base/reading/reading.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-evidence.js';
-import { RETRACTED_ADDRESS } from '../identity/own-email-addresses.js';
+import { type Contact, contactIn } from '../identity/person-contact.js';
 import { type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
-
-export interface Contact {
-  readonly name?: string;
-  readonly email?: string;
-  readonly phone?: string;
-}
 
 interface LinkedCustomer {
   readonly customerId: string;
@@ -36,6 +30,7 @@ interface LinkedCustomer {
   readonly state: unknown;
   /** The purposes in which one of its answers is a yes that counts for the person. */
   readonly countingPurposes: readonly string[];
+  readonly times: StatedTimes;
 }
 
 interface LinkedPerson {
@@ -89,21 +84,9 @@ function purposesOf(leaf: LeafPredicate): string[] {
   return [eq, ...others].filter((purpose) => typeof purpose === 'string');
 }
 
-export function contactIn(state: unknown): Contact {
-  const textAt = (field: string) => {
-    const value = valueAt(state, ['profile', field]);
-    return typeof value === 'string' ? value : undefined;
-  };
-  const email = textAt('email');
-  return {
-    name: textAt('name'),
-    email: email === RETRACTED_ADDRESS ? undefined : email,
-    phone: textAt('phone'),
-  };
-}
-
 /**
- * Returns the person's contact data, with only addresses that the consents cover.
+ * Returns the person's contact data, without an address that the consents do not cover. A linked customer's other
+ * address never takes its place.
  * @param purposes at least one
  */
 export async function consentedContact(
@@ -112,34 +95,18 @@ export async function consentedContact(
   purposes: readonly string[],
   withdrawals: Withdrawals,
 ): Promise<Contact> {
-  const givers = new Map<string, LinkedCustomer[]>();
-  for (const purpose of purposes) givers.set(purpose, await giversOf(purpose, linked.customers, withdrawals));
-  const email = choose('email', person, linked, givers);
-  const phone = choose('phone', person, linked, givers);
-  // Use the name that belongs to the chosen address. The link may be wrong, and a message must not greet its reader
-  // with somebody else's name.
-  const reader = email ?? phone;
-  const name = reader === undefined || reader.isPersons ? person.name : reader.name;
-  return { name, email: email?.address, phone: phone?.address };
-}
-
-/** @param givers by purpose */
-function choose(
-  channel: Channel,
-  person: Contact,
-  linked: LinkedPerson,
-  givers: ReadonlyMap<string, LinkedCustomer[]>,
-) {
-  const related = [...givers].filter(
-    ([purpose]) => givers.size === 1 || purpose !== UNRELATED_PURPOSE[channel],
-  );
-  const [first = [], ...others] = related.map(([, customers]) =>
-    customers.flatMap((giver) => addressOf(giver, linked, channel, person[channel]) ?? []),
-  );
-  const covered = first.filter(({ key }) => others.every((list) => list.some((one) => one.key === key)));
-  // Sort by address, not by the time of consent, which depends on the order in which repeats have arrived.
-  covered.sort((one, other) => Number(one.key > other.key) - Number(one.key < other.key));
-  return covered.find(({ isPersons }) => isPersons) ?? covered[0];
+  const givers: LinkedCustomer[][] = [];
+  for (const purpose of purposes) givers.push(await giversOf(purpose, linked.customers, withdrawals));
+  const covered = (channel: Channel) => {
+    const address = person[channel];
+    if (address === undefined) return undefined;
+    const needed = givers.filter(
+      (_, at) => givers.length === 1 || purposes[at] !== UNRELATED_PURPOSE[channel],
+    );
+    const isCovered = needed.every((some) => some.some((giver) => covers(giver, linked, channel, address)));
+    return isCovered ? address : undefined;
+  };
+  return { name: person.name, email: covered('email'), phone: covered('phone') };
 }
 
 /**
@@ -157,12 +124,14 @@ async function giversOf(
   const givers = customers.filter(
     (one) => one.countingPurposes.includes(purpose) && isInForce(consentOf(one)),
   );
-  const firstGivenMs = Math.min(...givers.map((one) => timeMs(one, 'givenAtMs')));
+  const givenMs = (one: LinkedCustomer) =>
+    Math.max(timeMs(one, 'givenAtMs'), mergedAtMsOf(one.times, { name: purpose, value: true }));
+  const firstGivenMs = Math.min(...givers.map(givenMs));
   let withdrawnAtMs = Math.max(...customers.map((one) => timeMs(one, 'withdrawnAtMs')));
   // Search the events too, because a state forgets a withdrawal when its customer consents again.
-  for (const later of givers.filter((one) => timeMs(one, 'givenAtMs') > firstGivenMs))
+  for (const later of givers.filter((one) => givenMs(one) > firstGivenMs))
     withdrawnAtMs = Math.max(withdrawnAtMs, await withdrawals.lastWithdrawalMs(later.customerId, purpose));
-  return givers.filter((one) => timeMs(one, 'givenAtMs') >= withdrawnAtMs);
+  return givers.filter((one) => givenMs(one) >= withdrawnAtMs);
 }
 
 export function lastWithdrawalMs(customerId: string, purpose: string, reading: Reading): Promise<number> {
@@ -215,25 +184,13 @@ function isContactOf(giver: LinkedCustomer, { links }: LinkedPerson): boolean {
   return hasStandIn(giver.state) && hasOnlyContact(giver, ownLinks);
 }
 
-function addressOf(
-  giver: LinkedCustomer,
-  linked: LinkedPerson,
-  channel: Channel,
-  personsAddress: string | undefined,
-) {
+function covers(giver: LinkedCustomer, linked: LinkedPerson, channel: Channel, address: string): boolean {
   if (giver.kind === 'anonymous' && linked.links.some((link) => joins(link, giver) && isByBrowser(link)))
-    return undefined;
+    return false;
+  if (channel === 'email' && isContactOf(giver, linked)) return false;
   const keyOf = (text: string) => (channel === 'email' ? normalEmail(text) : text.replace(/[ ()./-]/g, ''));
-  const isPersons = (text: string) => personsAddress !== undefined && keyOf(text) === keyOf(personsAddress);
-  if (channel === 'email' && hasDeletedEmail(giver.state)) return undefined;
-  const own = contactIn(giver.state);
-  const presented = presentedBy(giver, linked, channel);
-  // Fall back on the customer's only identifier just for email, because a phone number may have been deleted. The
-  // person's address must be visible too, or a mask may be hiding both.
-  const hasOnlyEmail = channel === 'email' && personsAddress !== undefined && presented.length === 1;
-  const onlyEmail = hasOnlyEmail ? presented[0] : undefined;
-  const address =
-    own[channel] ?? ([giver.customerId, ...presented].some(isPersons) ? personsAddress : onlyEmail);
-  if (address === undefined || (channel === 'email' && isContactOf(giver, linked))) return undefined;
-  return { address, key: keyOf(address), name: own.name, isPersons: isPersons(address) };
+  const own = contactIn(giver.state)[channel];
+  if (own !== undefined) return keyOf(own) === keyOf(address);
+  if (channel === 'email' && hasDeletedEmail(giver.state)) return false;
+  return [giver.customerId, ...presentedBy(giver, linked, channel)].map(keyOf).includes(keyOf(address));
 }

@@ -9,7 +9,6 @@ import type { CallContext } from '../../core/customer-store.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { segmentEvents } from '../../core/model/segment-events.js';
-import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { countingPurposes } from '../../core/shop/profile/due-consents.js';
 import type { StatedTimes } from '../../core/shop/profile/facts.js';
@@ -17,8 +16,8 @@ import { eventTypesBehind } from '../../core/shop/state-dependencies.js';
 import { unlessMissing, withFacts } from '../base/reading/missing-fact.js';
 import type { Reading } from '../base/reading/reading.js';
 import type { Revised } from '../base/reserved-streams.js';
-import { isAddressId } from '../identity/identifiers.js';
 import { unconfirmedDeviceIds } from '../identity/link-evidence.js';
+import { type Contact, contactIn } from '../identity/person-contact.js';
 import { linksOf } from '../identity/person-graph.js';
 import { statedTimes } from '../identity/stated-times.js';
 import { fetchPerson, type WantedOfPerson } from '../person-reads/fetch-person.js';
@@ -26,13 +25,7 @@ import type { PersonAtHand } from '../person-reads/person-at-hand.js';
 import type { BoundProfile } from '../profiles/inherited-opt-outs.js';
 import type { ReadProfile } from '../profiles/profile-streams.js';
 import type { Reconciler } from '../profiles/reconciler.js';
-import {
-  type Contact,
-  consentedContact,
-  contactIn,
-  purposesBehind,
-  purposesNamed,
-} from './consented-contact.js';
+import { consentedContact, purposesBehind, purposesNamed } from './consented-contact.js';
 import { evaluate } from './evaluate.js';
 import { EvaluatedPerson } from './evaluated-person.js';
 import { FactsAtHand } from './facts-at-hand.js';
@@ -193,18 +186,19 @@ export class MemberList {
     facts: PersonFacts,
     profiles: readonly BoundProfile[],
   ): Promise<Contact> {
-    // An imported payer may have its address only as its id.
-    const ids = facts.customers.map(({ customerId }) => customerId);
-    const contact = {
-      ...contactIn(state),
-      ...(state.profile.email === undefined && !hasDeletedEmail(state) && { email: ids.find(isAddressId) }),
-    };
-    const purposes = facts.customers.length > 1 ? purposesBehind(this.#predicate, state) : [];
-    if (purposes.length === 0) return contact;
+    const purposes = purposesBehind(this.#predicate, state);
+    if (purposes.length === 0) return contactIn(state, facts.customers);
+    // An imported payer may have its address only as its id. Identifiers are left out, because nothing checks their opt-outs.
+    const contact = contactIn(
+      state,
+      facts.customers.map(({ customerId }) => ({ customerId })),
+    );
+    if (facts.customers.length === 1) return contact;
     const counting = countingPurposes(profiles, purposes);
     const customers = facts.customers.map((customer) => {
       const at = profiles.findIndex(({ customerId }) => customerId === customer.customerId);
-      return { ...customer, state: profiles[at]?.state, countingPurposes: counting[at] ?? [] };
+      const { state: own, times = {} } = profiles[at] ?? {};
+      return { ...customer, state: own, times, countingPurposes: counting[at] ?? [] };
     });
     return await consentedContact(contact, { customers, links: linksOf(facts.customers) }, purposes, facts);
   }

@@ -38,7 +38,7 @@ export const SegmentMember = named(
     email: z
       .string()
       .optional()
-      .describe('If the segment rests on a consent, the address of the customer who gave it.'),
+      .describe("The person's address. Absent if the segment rests on a consent that does not cover it."),
     phone: z.string().optional().describe('Chosen like `email`.'),
     traits,
   }),

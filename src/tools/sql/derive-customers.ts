@@ -19,11 +19,13 @@ const STATE = JSON.stringify({
 });
 const CONSENTS = '"MAP(VARCHAR, STRUCT(givenAtMs DOUBLE, withdrawnAtMs DOUBLE))"';
 
+const digitsOf = (phone: string) => `regexp_replace(${phone}, '[ ()./-]', '', 'g')`;
+
 /**
  * Replaces the rows of the touched customers in `customers`.
  *
  * `own_consents` follows the rules of a segment's member list. A consent ends when a linked customer withdraws it
- * later. Only `sms-marketing` applies to a linked customer whose email address is merely an undated contact address.
+ * later. It does not count if the customer's address is not the person's, or is merely an undated contact address.
  * Withdrawals are also read from the events, because a state forgets one when its customer agrees again.
  */
 export async function deriveCustomers(work: Workspace): Promise<void> {
@@ -35,18 +37,27 @@ export async function deriveCustomers(work: Workspace): Promise<void> {
     ), linked as (
       from ringfold_sync.links where customer_id in (from touched)
     ), stated as (
-      select customer_id, person_id, has_only_contact and s.changedAtMs.email = ${UNDATED_AT_MS} as is_contact,
+      select customer_id, person_id,
+        has_only_contact and s.changedAtMs.email = ${UNDATED_AT_MS}
+          or lower(s.profile.email) != lower(coalesce(contact ->> 'email', '')) as has_other_email,
+        ${digitsOf('s.profile.phone')} != ${digitsOf("coalesce(contact ->> 'phone', '')")} as has_other_phone,
         unnest(map_entries(from_json(s.consents, '${CONSENTS}')), recursive := true)
       from own join linked using (customer_id)
+    ), answered as (
+      select customer_id, person_id, data ->> 'purpose' as key, type = 'consent-given' as is_given,
+        max(epoch_ms(occurred_at)) as at_ms, max(try_cast(metadata ->> 'mergedAtMs' as BIGINT)) as merged_ms
+      from touched_events join linked using (customer_id)
+      where type in ('consent-given', 'consent-withdrawn') group by all
     ), withdrawn as (
-      select person_id, data ->> 'purpose' as key, max(epoch_ms(occurred_at)) as last_withdrawn_ms
-      from touched_events join linked using (customer_id) where type = 'consent-withdrawn' group by all
+      select person_id, key, max(greatest(at_ms, if(withdrawnAtMs is null, null, merged_ms))) as last_withdrawn_ms
+      from answered left join stated using (customer_id, person_id, key) where not is_given group by all
     ), given as (
       select customer_id, list(key) as purposes from (
         from stated left join withdrawn using (person_id, key)
-        qualify withdrawnAtMs is null and (is_contact is not true or key = 'sms-marketing')
-          and coalesce(givenAtMs >= max(withdrawnAtMs) over (partition by person_id, key), true)
-          and coalesce(givenAtMs >= last_withdrawn_ms, true)
+          left join (from answered where is_given) using (customer_id, person_id, key)
+        qualify withdrawnAtMs is null and if(key = 'sms-marketing', has_other_phone, has_other_email) is not true
+          and coalesce(greatest(givenAtMs, merged_ms)
+            >= greatest(last_withdrawn_ms, max(withdrawnAtMs) over (partition by person_id, key)), true)
       ) group by customer_id
     ), joined as (
       select *, list_sort([

@@ -24,7 +24,7 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
   await work.run(`
     create or replace temp table touched as
       select distinct customer_id from changed where aggregate in ('${CUSTOMER}', '${IDENTITY_AGGREGATE}');
-    create or replace temp table members (customer_id VARCHAR, person_id VARCHAR, consents VARCHAR, traits VARCHAR, has_only_contact VARCHAR);
+    create or replace temp table members (customer_id VARCHAR, person_id VARCHAR, consents VARCHAR, traits VARCHAR, contact VARCHAR, has_only_contact VARCHAR);
     ${WITH_FELLOWS}`);
   const linked = `
     select customer_id from changed where aggregate = '${IDENTITY_AGGREGATE}'
@@ -38,7 +38,8 @@ export async function loadPersons(work: Workspace, model: ReadableModel): Promis
       for (const person of await Promise.all(ids.map((id) => lookUp(work, model, id)))) {
         if (person === undefined || person.customers.length < 2) continue;
         const { consents, profile } = Object(person.state);
-        const shared = [consents, profile?.traits].map((value) =>
+        const contact = { email: profile?.email, phone: profile?.phone };
+        const shared = [consents, profile?.traits, contact].map((value) =>
           value === undefined ? null : jsonText(value),
         );
         for (const customer of person.customers) {

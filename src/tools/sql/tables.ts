@@ -146,6 +146,6 @@ export function createTablesSql(): string {
   });
   return `${tables.join('\n')}
     create schema if not exists ringfold_sync;
-    create or replace table ringfold_sync.links (customer_id VARCHAR, person_id VARCHAR, consents JSON, traits JSON, has_only_contact BOOLEAN);
+    create or replace table ringfold_sync.links (customer_id VARCHAR, person_id VARCHAR, consents JSON, traits JSON, contact JSON, has_only_contact BOOLEAN);
     create or replace table ringfold_sync.position (position JSON);`;
 }

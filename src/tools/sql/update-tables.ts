@@ -137,8 +137,8 @@ function filterOf({ model, tables, checkpoint }: Update): SubscribeOptions {
   if (tables.includes('events') || tables.includes('states'))
     return { from, aggregates: [...model.aggregates.map(({ type }) => type), ...others, ...links] };
   const sales = tables.some((name) => SALES_TABLES.includes(name)) ? SALE_EVENTS : [];
-  const withdrawals = tables.includes('customers') ? ['consent-withdrawn'] : [];
-  return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...withdrawals, ...LINK_EVENTS] };
+  const consents = tables.includes('customers') ? ['consent-given', 'consent-withdrawn'] : [];
+  return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...consents, ...LINK_EVENTS] };
 }
 
 /** Adds all customers to `changed`. Listing them is faster than reading all events for their ids. */

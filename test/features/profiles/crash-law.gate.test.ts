@@ -6,6 +6,8 @@
  * 2. After the repeat of a failed call, `person`, `segmentsOf`, SQL and the lists are as without the failure.
  * 3. No removal brings a consent into force.
  * 4. A second `reconcile` writes nothing.
+ * 5. A link or an unlink changes no date of a customer's own consent, unless it gives or ends that consent.
+ * 6. A list has the person's own address, or none.
  *
  * RINGFOLD_SEED=7 RINGFOLD_TEST_HISTORIES=2000 npm run test:all -- test/features/profiles/crash-law
  */
@@ -14,6 +16,7 @@ import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { SegmentMember } from '../../../src/api/segment-calls.js';
 import type { AnswerKind } from '../../../src/core/shop/profile/consent-answers.js';
 import { ConsentCheck } from '../../../src/features/profiles/appended-consents.js';
+import { isInForce } from '../../../src/features/segments/consented-contact.js';
 import { anyCall } from '../../support/open-node.js';
 import { seededPrng } from '../../support/seeds.js';
 import { listsOf, segmentsOf } from '../../support/segments.js';
@@ -54,6 +57,7 @@ class Trial {
     this.#at = at;
     const { action, writeCount, isKilled } = this.#steps[at]!;
     const check = action.type === 'remove' ? await this.#beforeRemoval(this.failing, action.who) : undefined;
+    const checkDates = action.type.endsWith('link') ? await this.#beforeLink() : undefined;
     await this.calm.callOf(action)(anyCall);
     const call = this.failing.callOf(action);
     const writer = this.#shop.writer(writeCount, isKilled);
@@ -66,6 +70,19 @@ class Trial {
       const marked = new ConsentCheck(this.#shop.node.features.people, () => undefined);
       if (writer.hasFailed) for (const id of this.failing.ids) await marked.finishMark(id, anyCall);
       await check?.();
+      await checkDates?.();
+    };
+  }
+
+  async #beforeLink(): Promise<() => Promise<void>> {
+    const read = () => Promise.all(this.failing.ids.map((id) => this.failing.ownConsent(id)));
+    const before = await read();
+    return async () => {
+      for (const [at, after] of (await read()).entries()) {
+        const [was, is] = [before[at], after].map((consent) => JSON.stringify(consent));
+        if (before[at] && isInForce(before[at]) === isInForce(after) && was !== is)
+          this.fault(5, `the consent of ${this.failing.ids[at]} was ${was}, and is ${is}`);
+      }
     };
   }
 
@@ -92,6 +109,9 @@ class Trial {
       for (const { email } of all)
         if (allowed.length === 0 || (email !== '' && !allowed.includes(email) && !allowed.includes('')))
           this.fault(1, `${id} is listed with "${email}"`);
+      for (const { email } of members)
+        if (email !== '' && email !== (await this.failing.addressOf(id)))
+          this.fault(6, `${id} is listed with "${email}"`);
     }
   }
 

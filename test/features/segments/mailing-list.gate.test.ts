@@ -68,25 +68,26 @@ it.each<[string, Condition]>([
   ['consent', { consent: EMAIL }],
   ['state', { state: `consents.${EMAIL}.givenAtMs`, gt: 0 }],
   ['did', { did: 'consent-given', where: { purpose: EMAIL } }],
-])('a list by %s has only addresses of customers who have agreed', async (name, condition) => {
-  expect(await listOf(name, condition)).toEqual([
-    'Ed Ed@example.com',
-    'al al@example.com 111',
-    'di di2@example.com',
-    'fay',
-    'jo jo@example.com',
-    'old old@example.com',
-  ]);
-});
+])(
+  'a list by %s has the address of the person, if a customer with it has agreed',
+  async (name, condition) => {
+    expect(await listOf(name, condition)).toEqual([
+      'Ed Ed@example.com',
+      'bo',
+      'di di2@example.com',
+      'fay',
+      'ida',
+      'old',
+    ]);
+  },
+);
 
 it('each channel follows its own consent', async () => {
-  expect(await listOf('both', { all: [{ consent: EMAIL }, { consent: SMS }] })).toEqual([
-    'al al@example.com 222',
-  ]);
+  expect(await listOf('both', { all: [{ consent: EMAIL }, { consent: SMS }] })).toEqual(['bo 222']);
   const printed = async (...options: string[]) =>
     (await guarded.command(guarded.rootToken, ['segments', 'members', 'both', ...options])).stdout;
   expect(await printed('--csv')).toMatch(/^person,name,email,customers,phone\n.*,222\n$/);
-  expect(await printed()).toMatch(/al@example.com +222 /);
+  expect(await printed()).toMatch(/bo .* 222 /);
   expect(JSON.parse(await printed('--json')).phone).toBe('222');
 });
 
@@ -109,10 +110,10 @@ it('a masked account gets no address', async () => {
   expect(await listOf('masked', { consent: EMAIL }, token)).toEqual(PERSONS.map(() => ''));
 });
 
-it('SQL knows which customers have agreed', async () => {
+it("SQL knows which customers have agreed for their person's address", async () => {
   const { rows } = sqlAt(guarded.node.address, guarded.rootToken);
   const ids = await rows(`select customer_id from customers where '${EMAIL}' in own_consents order by 1`);
-  expect(ids.flat()).toEqual(['al', 'cy', 'di', 'ed@example.com', 'guest', 'hal', 'jo']);
+  expect(ids.flat()).toEqual(['di', 'ed@example.com', 'hal']);
 });
 
 it("a user who has logged in with a guest's address can agree for it", async () => {
@@ -131,12 +132,14 @@ it('the list of persons has a member on either side of a presumed link', async (
     expect(await listOf(consent, { consent })).toEqual(['jo jo@example.com']);
 });
 
-it('a customer without a profile is listed with the address that identifies it', async () => {
+it('the consent of a customer without a profile covers only the address that identifies it', async () => {
   await guarded.root.identify({ customerId: 'u-3', email: 'work@example.com' });
   await guarded.root.append('u-3', agrees(1, 'jobs'));
   await guarded.root.append('u-4', joins(2, 'home'));
   await guarded.root.link('u-3', 'u-4');
-  expect(await listOf('jobs', { consent: 'jobs' })).toEqual(['work@example.com']);
+  expect(await listOf('jobs', { consent: 'jobs' })).toEqual(['home']);
+  await guarded.root.append('u-4', moves(3, 'work'));
+  expect(await listOf('jobs', { consent: 'jobs' })).toEqual(['home work@example.com']);
 });
 
 it.each(['report', 'append'])('a withdrawal by %s crosses a presumed link', async (way) => {

@@ -122,9 +122,18 @@ export class Household {
     const timesMs = [ofAddress.map(({ atMs }) => atMs), keptAtMs].flat().filter(Number.isFinite);
     return {
       email,
+      consent: state?.consents[NEWS],
       answers,
       optOuts: timesMs.map((atMs): Answer => ({ source: '', account: '', kind: 'no', atMs })),
     };
+  }
+
+  async ownConsent(customerId: string) {
+    return (await this.#stored(customerId)).consent;
+  }
+
+  async addressOf(customerId: string): Promise<string | undefined> {
+    return (await peopleOf(() => this.#node.store).person(customerId)).state?.profile.email;
   }
 
   /** Whether the state of a customer's person has the consent. */

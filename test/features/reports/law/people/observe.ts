@@ -25,8 +25,8 @@ interface Marked {
 /** Returns one sight for each trial. */
 export async function observe(shop: TrackedShop, trials: readonly Marked[]): Promise<TrialSight[]> {
   // The list goes first, so that it cannot profit from anything that `person` repairs.
-  const listed = (await membersOf(shop, MAILING_LIST)).flatMap(({ email, name }) =>
-    email === undefined ? [] : { address: email.toLowerCase(), name },
+  const listed = (await membersOf(shop, MAILING_LIST)).flatMap(({ personId, email, name }) =>
+    email === undefined ? [] : { personId, address: email.toLowerCase(), name },
   );
   const review = await collect(shop.client.identifiers.review());
   const exported = await exportedEvents(shop);
@@ -40,7 +40,10 @@ export async function observe(shop: TrackedShop, trials: readonly Marked[]): Pro
     const persons = await personsOf(shop, new Set(events.map(({ customerId }) => customerId)));
     sights.push({
       events,
-      persons,
+      persons: persons.map((one) => ({
+        ...one,
+        listed: listed.filter(({ personId }) => personId === one.id),
+      })),
       review,
       mailingList: members.map(({ address }) => address),
       household: markedBy(householdMarks),
@@ -62,7 +65,10 @@ async function exportedEvents({ node }: TrackedShop): Promise<SeenEvent[]> {
     });
 }
 
-async function personsOf({ client }: TrackedShop, customerIds: ReadonlySet<string>): Promise<SeenPerson[]> {
+async function personsOf(
+  { client }: TrackedShop,
+  customerIds: ReadonlySet<string>,
+): Promise<Omit<SeenPerson, 'listed'>[]> {
   const visible = [...customerIds].filter((id) => id !== '' && !id.startsWith(HIDDEN));
   const found = await Promise.all(visible.map((id) => client.person<CustomerState>(id)));
   const persons = new Map(found.flatMap((person) => (person === undefined ? [] : [[person.id, person]])));
@@ -74,6 +80,13 @@ async function personsOf({ client }: TrackedShop, customerIds: ReadonlySet<strin
     // An id that is an address names its owner only while the profile has no other: see docs/reference/people.md.
     const namingIds = ids.filter((one) => !one.includes('@') || one === (email ?? one));
     const names = [...namingIds, ...identifiers, ...(email === undefined ? [] : [email])];
-    return { id, customerIds: ids, names, placedMinor: placedMinor - cancelledMinor, paidMinor };
+    return {
+      id,
+      customerIds: ids,
+      names,
+      profile: state?.profile ?? {},
+      placedMinor: placedMinor - cancelledMinor,
+      paidMinor,
+    };
   });
 }

@@ -20,6 +20,7 @@ export const FAULTS = {
   erasedOther: 'Clause 3, a removal has erased somebody else',
   leftUnnamed: 'Clause 3, a removal has left data without naming it',
   cameBack: 'Clause 4, data from before a removal is back',
+  otherContact: "Clause 2, a list has another name or address than the person's profile",
   notParted: 'Converse of 1, people with their own addresses are only listed for review',
   split: 'Converse of 1, one human is not one person',
   misplaced: 'Converse of 1, a sale does not count once for its buyer',
@@ -36,6 +37,9 @@ export interface SeenPerson {
   readonly customerIds: readonly string[];
   /** Its customers' ids and identifiers, and its profile's address. */
   readonly names: readonly string[];
+  readonly profile: { readonly name?: string; readonly email?: string };
+  /** Its rows on the mailing list that have an address. */
+  readonly listed: readonly SeenMember[];
   readonly placedMinor: number;
   readonly paidMinor: number;
 }
@@ -306,10 +310,19 @@ function joinFault(truth: Truth, sight: Sight, person: SeenPerson): string | und
   return standIns.length > 0 ? undefined : `${FAULTS.notParted}: ${details}`;
 }
 
-function mailFaults(truth: Truth, { mailingList }: Sight): string[] {
-  return mailingList
-    .filter((address) => !ownersOf(truth, address).some((owner) => agrees(truth, owner)))
-    .map((address) => `${FAULTS.mailed}: ${address}`);
+function mailFaults(truth: Truth, { mailingList, persons }: Sight): string[] {
+  const unasked = mailingList.filter(
+    (address) => !ownersOf(truth, address).some((owner) => agrees(truth, owner)),
+  );
+  const others = persons.flatMap(({ listed, profile }) =>
+    listed.filter(
+      ({ name, address }) => name !== profile.name || address !== (profile.email?.toLowerCase() ?? address),
+    ),
+  );
+  return [
+    ...unasked.map((address) => `${FAULTS.mailed}: ${address}`),
+    ...others.map(({ name, address }) => `${FAULTS.otherContact}: ${name} ${address}`),
+  ];
 }
 
 /** The converses: the human is one person, who has these sales, and who is mailed if the human has agreed. */

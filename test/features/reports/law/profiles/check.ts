@@ -137,8 +137,8 @@ function checkSql({ right, person, compare }: Subject, rows: readonly CustomerRo
 }
 
 /**
- * A consent follows a change of address within a customer, but not across a link. So the order of arrival may decide which
- * of a resident's own addresses is listed, and whether a consent that names only an account has one.
+ * A consent follows a change of address within a customer, but not across a link. So the order of arrival may decide
+ * whether a consent that names another address, or only an account, covers the person's.
  */
 function checkMailingList(
   { statements, right, person, compare }: Subject,
@@ -160,13 +160,16 @@ function checkMailingList(
         answers: one.answers.filter(({ isGiven }) => counts(one, isGiven)),
       })),
     ).consents.includes(PURPOSE);
+  const own = person.state?.profile.email?.toLowerCase();
   if (email === undefined) {
     const hasAddress = holdsWith(
-      ({ who, contact }, isGiven) => !isGiven || (who.email ?? contact.email) !== undefined,
+      ({ who, contact }, isGiven) =>
+        !isGiven || (own !== undefined && (contact.email ?? who.email)?.toLowerCase() === own),
     );
     compare('an address in the mailing list', false, hasAddress);
     return;
   }
+  compare('the listed address', email, own ?? email);
   compare(
     `consent for the listed ${email}`,
     holdsWith(({ resident }) => resident.emails.includes(email)),
