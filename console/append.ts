@@ -5,9 +5,12 @@ import { type Attempt, changeFormDraft, formDrafts } from './form-state.js';
 import { sentence } from './format.js';
 import type { Outcome } from './parts/outcome.js';
 
+/** The events are stored, but the node has warned of something. */
+export class AppendWarning extends Error {}
+
 /**
  * Returns a function that appends an event. After a lost answer, sending the same event again appends it only once.
- * It throws a warning, so that no form reports a change for which the state had no room.
+ * It throws an `AppendWarning`, so that no form reports a change for which the state had no room.
  * @param draftKey the form's. A draft that is sent from a later view then counts as the same attempt.
  */
 export function useAppend(draftKey?: DraftKey): (stream: Stream, body: string) => Promise<void> {
@@ -30,7 +33,7 @@ export function useAppend(draftKey?: DraftKey): (stream: Stream, body: string) =
     });
     keep(undefined);
     if (warnings)
-      throw new Error(['The event is stored.', ...warnings.map(({ message }) => message)].join(' '));
+      throw new AppendWarning(['The event is stored.', ...warnings.map(({ message }) => message)].join(' '));
   };
 }
 

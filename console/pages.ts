@@ -29,10 +29,15 @@ export async function* rowsOf<Page extends { nextPageToken?: string }>(
 }
 
 /** Waits for a count or a build however long it takes, because it ends. */
-export async function askPatiently<Answer>(path: string): Promise<Answer> {
+export function askPatiently<Answer>(path: string): Promise<Answer> {
+  return patiently(() => ask<Answer>(path));
+}
+
+/** Repeats a request after a temporary failure. It must be safe to repeat. */
+export async function patiently<Answer>(request: () => Promise<Answer>): Promise<Answer> {
   for (let failures = 0; ;) {
     try {
-      return await ask<Answer>(path);
+      return await request();
     } catch (error) {
       if (!(error instanceof ApiError && error.retryable)) throw error;
       if (!error.isBeingBuilt && ++failures === ATTEMPTS_MAX) throw error;

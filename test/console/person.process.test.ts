@@ -252,7 +252,7 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await page.getByText('the profile does not show it').waitFor();
   });
 
-  it('saves an edit with the open customer, and a deletion with all', async () => {
+  it('saves a correction with the customer whose value is shown, and a deletion with all', async () => {
     const address = (street: string) => ({ street, city: 'Lyon', country: 'FR' });
     await client.append(
       'ada',
@@ -264,11 +264,88 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     );
     await client.link('ada', 'ben');
     const page = await open('ada');
-    await submit(page, 'Edit contact details', { Name: 'Ada Lima', Street: 'Rue 3', Phone: '' });
+    await submit(page, 'Edit contact details', { Name: 'Ben Lima', 'Postal code': '69001', Phone: '' });
     await page.getByText('The contact details were saved.').waitFor();
     await client.unlink('ada', 'ben');
-    expect((await stateOf('ada')).profile).toEqual({ name: 'Ada Lima', address: address('Rue 3') });
-    expect((await stateOf('ben')).profile).toEqual({ name: 'Ben', address: address('Rue 2') });
+    expect((await stateOf('ada')).profile).toEqual({ name: 'Ada', address: address('Rue 1') });
+    expect((await stateOf('ben')).profile).toEqual({
+      name: 'Ben Lima',
+      address: { ...address('Rue 2'), postalCode: '69001' },
+    });
+  });
+
+  /** A guest and an account with one address. Only the account has agreed. */
+  async function guestAndAccount(name: string) {
+    const email = `${name}@example.com`;
+    await client.identify({ customerId: `${name}-guest`, email }, { guest: true });
+    await client.append(`${name}-guest`, onDay(1, 'email-changed', { email }));
+    await client.identify({ customerId: name, email });
+    await client.append(name, [
+      onDay(2, 'registered', { name, email }),
+      onDay(2, 'consent-given', { purpose: name }),
+    ]);
+    await client.segments.define(name, { consent: name });
+    onTestFinished(async () => void (await client.segments.delete(name)));
+    return expect.poll(async () =>
+      (await collect(client.segments.members(name))).map((one) => [one.name, one.email]),
+    );
+  }
+
+  it("puts a correction on a guest's page on the mailing list", async () => {
+    const listed = await guestAndAccount('eli');
+    const page = await open('eli-guest');
+    await submit(page, 'Edit contact details', { Name: 'Eli Roth', Email: 'roth@example.com' });
+    await textsOf(page.locator('.outcome .good span')).toEqual(['The contact details were saved.']);
+    await listed.toEqual([['Eli Roth', 'roth@example.com']]);
+    expect((await client.person({ email: 'roth@example.com' }))?.customers).toHaveLength(2);
+  });
+
+  it('says that a consent does not cover an address, until it is recorded for that address', async () => {
+    const listed = await guestAndAccount('flo');
+    await client.append('flo-guest', { type: 'email-changed', data: { email: 'florence@example.com' } });
+    const page = await open('flo');
+    const notices = textsOf(card(page, 'Contact').locator('.notice'));
+    await notices.toEqual([
+      'The consent does not cover florence@example.com, so it is not on the list of “flo”.',
+    ]);
+    await listed.toEqual([['flo', undefined]]);
+    await submit(page, 'Record consent', { Purpose: 'flo' });
+    await listed.toEqual([['flo', 'florence@example.com']]);
+    await notices.toEqual([]);
+  });
+
+  it('says what it has saved if a later request fails, and then finishes', async () => {
+    await client.report({ source: 'app', customerId: 'ivo', profile: { email: 'ivo@exmaple.com' } });
+    const page = await open('ivo', { expectedError: /ERR_FAILED/ });
+    await page.route('**/v1/persons', (route) => route.abort());
+    await button(page, 'Edit contact details').click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Email').fill('ivo@example.com');
+    await button(dialog, 'Save').click();
+    await dialog
+      .getByText(/Saved: email\. Orders and reports do not yet find .* Save again to finish/)
+      .waitFor();
+    await page.unrouteAll();
+    await page.route('**/v1/persons', (route) => route.abort(), { times: 1 });
+    await button(dialog, 'Save').click();
+    await page.getByText('The contact details were saved.').waitFor();
+    expect((await client.person({ email: 'ivo@example.com' }))?.id).toBe('ivo');
+    const events = await collect(client.read('ivo'));
+    expect(events.map(({ type }) => type)).toEqual(['registered', 'email-changed']);
+  });
+
+  it('makes an address an identifier although its append has warned', async () => {
+    const consents = (given: boolean, at: string) => ({ post: { given, at } });
+    await client.report({ source: 'app', customerId: 'jan', profile: { consents: consents(true, day(1)) } });
+    await client.report({
+      source: 'mailer',
+      email: 'jan@example.com',
+      profile: { consents: consents(false, day(2)) },
+    });
+    await submit(await open('jan'), 'Edit contact details', { Email: 'jan@example.com' });
+    expect((await client.person({ email: 'jan@example.com' }))?.customers).toContainEqual(
+      expect.objectContaining({ customerId: 'jan' }),
+    );
   });
 
   it("makes a corrected address an identifier, and warns if it is another user's", async () => {

@@ -32,16 +32,47 @@ it('an export has a column for each trait, up to the limit', () => {
   expect(csvText(rows)).toMatch(/^id,traits\r\n0,"{""t0"":1}"\r\n/);
 });
 
-it('an edit goes to the open customer, and a deletion reaches all', () => {
-  const bo = { name: 'Bo', email: 'bo@example.com', phone: '222' };
-  const customers = new Map(Object.entries({ al: { email: 'al@example.com', phone: '111' }, bo }));
+const BO = { name: 'Bo', email: 'bo@example.com', phone: '222' };
+
+function eventsOfEdit(person: object, customers: object, devices = {}) {
   const typed: Record<string, string> = { name: 'Bo', email: 'new@example.com' };
-  const changes = contactChanges(bo, (field) => typed[field] ?? '');
-  const deletion = { type: 'phone-changed', data: { phone: null } };
-  expect(Object.fromEntries(eventsFor(changes, bo, customers, 'al'))).toEqual({
-    al: [{ type: 'email-changed', data: { email: typed.email } }, deletion],
-    bo: [deletion],
+  const changes = contactChanges(BO, (field) => typed[field] ?? '');
+  const mapOf = (profiles: object) => new Map(Object.entries(profiles));
+  const holdings = { person, customers: mapOf(customers), devices: mapOf(devices), mainId: 'al' };
+  return Object.fromEntries(eventsFor(changes, holdings));
+}
+
+const CORRECTION = { type: 'email-changed', data: { email: 'new@example.com' } };
+const DELETION = { type: 'phone-changed', data: { phone: null } };
+
+it('a correction goes to the customers with the shown value, and a deletion reaches all', () => {
+  const customers = {
+    al: { email: 'al@example.com', phone: '111' },
+    bo: BO,
+    guest: { email: 'BO@example.com' },
+  };
+  expect(eventsOfEdit(BO, customers, { device: BO })).toEqual({
+    al: [DELETION],
+    bo: [CORRECTION, DELETION],
+    guest: [CORRECTION],
   });
+  expect(eventsOfEdit(BO, { al: { phone: '222' } }, { device: BO })).toEqual({
+    al: [DELETION],
+    device: [CORRECTION],
+  });
+});
+
+it('a second attempt sends only what the first has not saved', () => {
+  const saved = { name: 'Bo', email: 'new@example.com' };
+  expect(eventsOfEdit(saved, { al: {}, bo: saved, guest: { email: BO.email } })).toEqual({
+    guest: [CORRECTION],
+  });
+  expect(eventsOfEdit(saved, { al: {}, bo: saved })).toEqual({});
+});
+
+it('a correction is refused if the shown value has left the person', () => {
+  const al = { email: 'al@example.com' };
+  expect(() => eventsOfEdit(al, { al })).toThrow('the email was changed meanwhile');
 });
 
 it.each([

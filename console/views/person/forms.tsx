@@ -8,7 +8,8 @@ import { FormField } from '../../parts/form-field.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { mayAppend, useSession } from '../../session.js';
 import { COMMON_PURPOSES } from '../segments/choices.js';
-import { type LoadedPerson, loadAgain, loadOwnProfiles, loadOwnState, profileOf } from './load-person.js';
+import { type LoadedPerson, loadAgain, loadHoldings, loadOwnState } from './load-person.js';
+import { holdersOf } from './profile-changes.js';
 import { throwAtField } from './refused-values.js';
 
 export interface PersonProps {
@@ -33,14 +34,12 @@ function useEvents(person: LoadedPerson, type: string, draftKey?: DraftKey) {
   return {
     isAllowed: mayAppend(session, 'customer', type),
     add: async (data: object) => addTo((await loadIds()).mainId, data),
-    /** A consent covers only its own customer's address, so it must not go to a customer that has none. */
-    async addConsent(data: object) {
-      const { now, ids, mainId } = await loadIds();
-      const profiles = await loadOwnProfiles(ids);
-      const { email } = profileOf(now.state);
-      const needsAddress = email !== undefined && profiles.get(mainId)?.email === undefined;
-      const holder = needsAddress ? ids.find((id) => profiles.get(id)?.email === email) : undefined;
-      await addTo(holder ?? mainId, data);
+    /** A consent covers only its own customer's address, so it goes to a customer with the address that the page shows. */
+    async addConsent(data: { purpose: string; source?: string }) {
+      const { person: profile, customers, mainId } = await loadHoldings(person, session);
+      const field = data.purpose === 'sms-marketing' ? 'phone' : 'email';
+      const holders = holdersOf(customers, [field], profile[field]);
+      await addTo(holders.includes(mainId) ? mainId : (holders[0] ?? mainId), data);
     },
     /** Indexes and consumers see single customers, and a link may end. So each customer that `has` it gets the event. */
     async takeBack(data: object, has: (state: CustomerState) => boolean) {

@@ -1,4 +1,5 @@
 import type { CustomerState, Profile } from '../../../src/core/shop/customer-state.js';
+import { contactIn } from '../../../src/features/identity/person-contact.js';
 import {
   ApiError,
   ask,
@@ -10,6 +11,7 @@ import {
 } from '../../api.js';
 import { withQuery } from '../../route.js';
 import { hasBuiltInCustomer, may, readableAggregates, type Session } from '../../session.js';
+import type { Holdings } from './profile-changes.js';
 
 /** Each stream of a shown customer costs a request. docs/reference/console.md names this limit. */
 const SHOWN_CUSTOMERS_MAX = 25;
@@ -65,7 +67,24 @@ export function profileOf(state: unknown): Profile {
   return (state as CustomerState | undefined)?.profile ?? {};
 }
 
-export async function loadOwnProfiles(ids: readonly string[]): Promise<Map<string, Profile>> {
+/** Returns the person's profile, with the name, email address and phone number that the lists have. */
+export function shownProfile({ state, linked }: LoadedPerson, { rights }: Session): Profile {
+  // A mask may hide the value for which an id would substitute.
+  return { ...profileOf(state), ...contactIn(state, rights?.masked ? [] : linked?.customers) };
+}
+
+export async function loadHoldings(person: LoadedPerson, session: Session): Promise<Holdings> {
+  const { now, ids, mainId } = await loadAgain(person, session);
+  const isAccount = (id: string) =>
+    now.linked?.customers.some(({ customerId, kind }) => customerId === id && kind === 'account') === true;
+  const [customers, devices] = await Promise.all([
+    loadOwnProfiles(ids.toSorted((one, other) => Number(isAccount(other)) - Number(isAccount(one)))),
+    loadOwnProfiles(now.shownIds.filter((id) => !ids.includes(id))),
+  ]);
+  return { person: shownProfile(now, session), customers, devices, mainId };
+}
+
+async function loadOwnProfiles(ids: readonly string[]): Promise<Map<string, Profile>> {
   const states = await Promise.all(ids.map((id) => loadOwnState(id)));
   return new Map(ids.map((id, at) => [id, profileOf(states[at])]));
 }

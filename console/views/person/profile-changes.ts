@@ -1,5 +1,6 @@
 /** Turns the forms for contact data and traits into events, and checks what they have achieved. */
 import { isSameJson } from '../../../src/core/model/json-value.js';
+import { normalEmail, normalPhone } from '../../../src/core/model/normal-forms.js';
 import type { Profile } from '../../../src/core/shop/customer-state.js';
 import {
   isApplied,
@@ -15,6 +16,8 @@ export interface ProfileChange {
   readonly path: readonly [field: string, trait?: string] & readonly string[];
   /** Null deletes the value. */
   readonly value: unknown;
+  /** The value that the page has shown. */
+  readonly shown: unknown;
 }
 
 export const ADDRESS_FIELDS = ['street', 'postalCode', 'city', 'region', 'country'] as const;
@@ -34,7 +37,7 @@ export function contactChanges(shown: Profile, typed: (field: string) => string)
     .map((field): ProfileChange => {
       if (typed(field) === '' && field !== 'phone')
         throw new FieldError(field, `the ${field} cannot be empty: to erase it, redact it in the timeline`);
-      return { path: [field], value: typed(field) || null };
+      return { path: [field], value: typed(field) || null, shown: valueAt(shown, field) };
     });
   if (!ADDRESS_FIELDS.some((field) => isEdited(shown.address, field))) return changes;
   const address = Object.fromEntries(ADDRESS_FIELDS.filter(typed).map((field) => [field, typed(field)]));
@@ -47,7 +50,11 @@ export function contactChanges(shown: Profile, typed: (field: string) => string)
     );
   return [
     ...changes,
-    { path: ['address'], value: country ? { ...address, country: country.toUpperCase() } : null },
+    {
+      path: ['address'],
+      value: country ? { ...address, country: country.toUpperCase() } : null,
+      shown: shown.address,
+    },
   ];
 }
 
@@ -80,42 +87,78 @@ function jsonIn(text: string): unknown {
   }
 }
 
+/** Who has which part of a person's profile. */
+export interface Holdings {
+  /** The profile that the page would show now. */
+  readonly person: Profile;
+  /** The known customers' own profiles, with accounts first. */
+  readonly customers: ReadonlyMap<string, Profile>;
+  /** A device counts only for a value that no known customer has, because it may be a stranger's. */
+  readonly devices: ReadonlyMap<string, Profile>;
+  /** Gets a value that replaces no customer's. */
+  readonly mainId: string;
+}
+
 /**
- * Returns the events for each customer. An edit goes to one customer, and wins for the person because it is the latest.
- * A deletion goes to all that have a value. So an unlink neither leaves an edit with somebody else, nor undoes a deletion.
- * @param mainId gets the edits
- * @throws if a trait does not fit, because its event would delete the old value
+ * Returns the events for each customer. A correction goes to all that have the shown value, and a deletion to all that
+ * have any. So an unlink neither leaves a customer with parts of another's value, nor undoes a deletion. After an
+ * interrupted attempt, it returns the events that are still missing.
+ * @throws if a trait does not fit, because its event would delete the old value, or if the shown value is gone
  */
-export function eventsFor(
-  changes: readonly ProfileChange[],
-  person: Profile,
-  customers: ReadonlyMap<string, Profile>,
-  mainId: string,
-): Map<string, object[]> {
+export function eventsFor(changes: readonly ProfileChange[], holdings: Holdings): Map<string, object[]> {
   const events = new Map<string, object[]>();
   for (const change of changes) {
     const { path, value } = change;
     const [field, trait] = path;
-    const holders = [...customers.keys()].filter(
-      (id) => value === null && valueAt(customers.get(id), ...path) !== undefined,
-    );
     const event = {
       type: `${field}-changed`,
       data: { [field]: trait === undefined ? value : { [trait]: value } },
     };
-    checkFits(change, person);
-    for (const id of holders.length > 0 ? holders : [mainId]) {
-      checkFits(change, customers.get(id) ?? {});
+    checkFits(change, holdings.person);
+    for (const id of recipientsOf(change, holdings)) {
+      checkFits(change, holdings.customers.get(id) ?? {});
       events.set(id, [...(events.get(id) ?? []), event]);
     }
   }
   return events;
 }
 
-/** Returns the new email address and phone number, by their kinds of identifier. */
-export function identifiersIn(changes: readonly ProfileChange[]): [kind: string, value: unknown][] {
-  return changes.flatMap(({ path: [field], value }) =>
-    value !== null && (field === 'email' || field === 'phone') ? [[field, value]] : [],
+function recipientsOf({ path, value, shown }: ProfileChange, holdings: Holdings): string[] {
+  const { person, customers, devices, mainId } = holdings;
+  const now = valueAt(person, ...path);
+  const isReplaced = (own: unknown) =>
+    own !== undefined && (value === null || (isSameAt(path, own, shown) && !isSameJson(own, value)));
+  const holdersIn = (profiles: Holdings['customers']) =>
+    [...profiles.keys()].filter((id) => isReplaced(valueAt(profiles.get(id), ...path)));
+  const holders = holdersIn(customers);
+  if (holders.length > 0) return holders;
+  if (isSameJson(now ?? null, value)) return [];
+  if (value !== null && shown !== undefined && !isSameAt(path, now, shown))
+    throw new Error(`the ${path.at(-1)} was changed meanwhile: cancel, and load the page again`);
+  const ofDevices = value === null ? [] : holdersIn(devices);
+  return ofDevices.length > 0 ? ofDevices : [mainId];
+}
+
+/** Returns the known customers that have a value, in any spelling. */
+export function holdersOf(
+  customers: Holdings['customers'],
+  path: ProfileChange['path'],
+  value: unknown,
+): string[] {
+  return [...customers.keys()].filter((id) => isSameAt(path, valueAt(customers.get(id), ...path), value));
+}
+
+function isSameAt([field]: ProfileChange['path'], one: unknown, other: unknown): boolean {
+  const normal = field === 'email' ? normalEmail : field === 'phone' ? normalPhone : undefined;
+  return normal && typeof one === 'string' && typeof other === 'string'
+    ? (normal(one) || one) === (normal(other) || other)
+    : isSameJson(one ?? null, other ?? null);
+}
+
+/** Returns the changes that bring a new email address or phone number. */
+export function identifiersIn(changes: readonly ProfileChange[]): ProfileChange[] {
+  return changes.filter(
+    ({ path: [field], value }) => value !== null && (field === 'email' || field === 'phone'),
   );
 }
 

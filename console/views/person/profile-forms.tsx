@@ -1,19 +1,22 @@
 /** The forms for contact data and traits. */
 import { useState } from 'preact/hooks';
 import type { Profile } from '../../../src/core/shop/customer-state.js';
-import { send } from '../../api.js';
-import { changeEach, useAppend } from '../../append.js';
+import { ApiError, send } from '../../api.js';
+import { AppendWarning, changeEach, useAppend } from '../../append.js';
 import { inWords, printable, rawText, sentence, valueAt } from '../../format.js';
+import { patiently } from '../../pages.js';
 import { Change } from '../../parts/dialog.js';
 import { FormField } from '../../parts/form-field.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { mayAppend, mayChange, type Session, useSession } from '../../session.js';
 import { type FormProps, type PersonProps, textOf } from './forms.js';
-import { type LoadedPerson, loadAgain, loadOwnProfiles, loadPerson, profileOf } from './load-person.js';
+import { type LoadedPerson, loadHoldings, loadPerson, profileOf, shownProfile } from './load-person.js';
 import {
   ADDRESS_FIELDS,
   contactChanges,
   eventsFor,
+  type Holdings,
+  holdersOf,
   identifiersIn,
   missingIn,
   type ProfileChange,
@@ -31,20 +34,46 @@ function useProfile(person: LoadedPerson, fields: readonly string[]) {
   const append = useAppend();
   const save = async (changes: readonly ProfileChange[], success: string): Promise<Outcome> => {
     if (changes.length === 0) return { text: 'Nothing was changed.' };
-    const { now, ids, mainId } = await loadAgain(person, session);
-    const events = eventsFor(changes, profileOf(now.state), await loadOwnProfiles(ids), mainId);
-    const warning = await changeEach([...events.keys()], (customerId) =>
-      append({ customerId, aggregate: 'customer' }, JSON.stringify(events.get(customerId))),
-    ).catch(throwAtField());
-    if (warning) return warning;
-    const problem = await identifyBy(identifiersIn(changes), mainId, session);
-    const missing = missingIn(profileOf((await loadPerson(person.customerId, session))?.state), changes);
+    const events = eventsFor(changes, await loadHoldings(person, session));
+    const savedIds: string[] = [];
+    const problems: string[] = [];
+    const appendTo = async (customerId: string) => {
+      const request = () =>
+        append({ customerId, aggregate: 'customer' }, JSON.stringify(events.get(customerId)));
+      // Once a part is saved, the rest should follow without the user's help.
+      await (savedIds.length === 0 ? request() : patiently(request)).catch((thrown) => {
+        if (!(thrown instanceof AppendWarning)) throw thrown;
+        problems.push(thrown.message);
+      });
+      savedIds.push(customerId);
+    };
+    const refusal = await changeEach([...events.keys()], appendTo).catch((thrown) => {
+      if (savedIds.length === 0) return throwAtField()(thrown);
+      const rest = [...events.keys()].filter((id) => !savedIds.includes(id));
+      throw unfinished(`saved for ${savedIds.join(', ')}, but not yet for ${rest.join(', ')}`, thrown);
+    });
+    const names = changes.map(({ path }) => path.at(-1)).join(', ');
+    const identifiers = identifiersIn(changes);
+    problems.push(
+      ...(await patiently(() => identifyBy(identifiers, person, session)).catch((thrown) => {
+        const kinds = identifiers.map(({ path }) => path[0]).join(' and ');
+        throw unfinished(
+          `saved: ${names}. Orders and reports do not yet find this customer by the new ${kinds}`,
+          thrown,
+        );
+      })),
+    );
+    if (refusal) return { ...refusal, text: [refusal.text, ...problems].join(' ') };
+    const saved = await patiently(() => loadPerson(person.customerId, session)).catch((thrown) => {
+      throw unfinished(`saved: ${names}. The profile is not checked yet`, thrown);
+    });
+    const missing = missingIn(profileOf(saved?.state), changes);
     if (missing.length === 0)
-      return problem ? { text: `${success} ${problem}`, isPartial: true } : { text: success };
+      return { text: [success, ...problems].join(' '), isPartial: problems.length > 0 };
     const hidden =
       `the change of ${missing.join(', ')} was recorded, but the profile does not show it. ` +
       'Look in the timeline for an event with a later date';
-    return { text: sentence(hidden), isPartial: true };
+    return { text: [sentence(hidden), ...problems].join(' '), isPartial: true };
   };
   // A masked account would overwrite values that it cannot see.
   const editable = fields.filter(
@@ -53,33 +82,55 @@ function useProfile(person: LoadedPerson, fields: readonly string[]) {
   return { isAllowed: editable.length > 0, editable, save };
 }
 
+/** The form stays open after this error, and its next attempt does only what is left. */
+function unfinished(progress: string, thrown: unknown): Error {
+  const advice = thrown instanceof ApiError && thrown.retryable ? '. Save again to finish' : '';
+  return new Error(`${progress}: ${(thrown as Error).message}${advice}`, { cause: thrown });
+}
+
 /**
- * Makes new addresses identifiers, as a report would, so that the next order finds the customer. Returns what is wrong.
- * The form sends no report, because that skips an invalid value, saves the rest, and needs the right to register customers.
+ * Makes new addresses identifiers of the customers that have them, as a report would, so that the next order finds the
+ * person. Returns what is wrong. The form sends no report, because that skips an invalid value, and registers an account.
  */
 async function identifyBy(
-  identifiers: readonly [string, unknown][],
-  customerId: string,
+  changes: readonly ProfileChange[],
+  person: LoadedPerson,
   session: Session,
-): Promise<string | undefined> {
-  if (identifiers.length === 0) return undefined;
+): Promise<string[]> {
+  if (changes.length === 0) return [];
   const unfound = (kinds: string[], reason: string) =>
     `Orders and reports do not find this customer by the new ${kinds.join(' and ')}, because ${reason}.`;
   if (!mayChange(session, 'links'))
-    return unfound(
-      identifiers.map(([kind]) => kind),
-      'your account may not link customers',
-    );
-  const request = { customerId, identifiers: Object.fromEntries(identifiers), passive: true };
-  const { refusals } = await send<{ refusals: { kind: string }[] }>('POST', 'persons', request);
-  if (refusals.length === 0) return undefined;
-  return unfound(
-    refusals.map(({ kind }) => kind),
-    'it is somebody else’s, blocked or a placeholder',
+    return [
+      unfound(
+        changes.map(({ path }) => path[0]),
+        'your account may not link customers',
+      ),
+    ];
+  const holdings = await loadHoldings(person, session);
+  const refused: string[] = [];
+  for (const [customerId, own] of Map.groupBy(changes, (change) => holderOf(change, holdings))) {
+    if (customerId === undefined) continue;
+    const identifiers = Object.fromEntries(own.map(({ path, value }) => [path[0], value]));
+    const request = { customerId, identifiers, passive: true };
+    const { refusals } = await send<{ refusals: { kind: string }[] }>('POST', 'persons', request);
+    refused.push(...refusals.map(({ kind }) => kind));
+  }
+  return refused.length === 0 ? [] : [unfound(refused, 'it is somebody else’s, blocked or a placeholder')];
+}
+
+/** Undefined if the model has refused or changed the value. A device's address identifies the main customer. */
+function holderOf(
+  { path, value }: ProfileChange,
+  { customers, devices, mainId }: Holdings,
+): string | undefined {
+  return (
+    holdersOf(customers, path, value)[0] ?? (holdersOf(devices, path, value).length > 0 ? mainId : undefined)
   );
 }
 
 export function EditContact({ person, onDone, short = 'Edit' }: FormProps) {
+  const session = useSession();
   const { isAllowed, editable, save } = useProfile(person, CONTACT_PARTS);
   const run = (form: FormData) =>
     save(
@@ -95,7 +146,7 @@ export function EditContact({ person, onDone, short = 'Edit' }: FormProps) {
       draftKey={[person.customerId, 'contact']}
       {...{ isAllowed, run, onDone }}
     >
-      <ContactFields profile={profileOf(person.state)} editable={editable} />
+      <ContactFields profile={shownProfile(person, session)} editable={editable} />
     </Change>
   );
 }
@@ -122,12 +173,16 @@ function ContactFields({ profile, editable }: { profile: Profile; editable: read
   );
 }
 
+function traitChange({ state }: LoadedPerson, name: string, value: unknown): ProfileChange {
+  return { path: ['traits', name], value, shown: valueAt(profileOf(state).traits, name) };
+}
+
 /** Without a name, it adds a trait. */
 export function EditTrait({ person, onDone, name, short = 'Add' }: FormProps & { name?: string }) {
   const { isAllowed, save } = useProfile(person, ['traits']);
   const run = (form: FormData) => {
     const value = traitValueOf(textOf(form, 'type') as TraitType, textOf(form, 'value'));
-    return save([{ path: ['traits', name ?? textOf(form, 'name')], value }], 'The trait was saved.');
+    return save([traitChange(person, name ?? textOf(form, 'name'), value)], 'The trait was saved.');
   };
   const words =
     name === undefined
@@ -197,7 +252,7 @@ export function RemoveTrait({ person, onDone, name }: PersonProps & { name: stri
       action="Remove trait"
       question={`Remove the trait “${printable(name)}”?`}
       isAllowed={isAllowed}
-      run={() => save([{ path: ['traits', name], value: null }], 'The trait was removed.')}
+      run={() => save([traitChange(person, name, null)], 'The trait was removed.')}
       onDone={onDone}
     >
       <p>The timeline keeps its earlier values, unless you redact them there.</p>

@@ -1,22 +1,24 @@
 /** The cards of the built-in customer. An empty one is not shown, and `FirstEntries` has its form. */
 import { useState } from 'preact/hooks';
 import { addressText, traitText } from '../../event-words.js';
-import { dayText, inWords, printable, profileText, shorten } from '../../format.js';
+import { dayText, inWords, printable, shorten } from '../../format.js';
 import { Card } from '../../parts/page.js';
-import { useSession } from '../../session.js';
+import { type Session, useSession } from '../../session.js';
 import { AddTag, type PersonProps, RecordConsent, RemoveTag, WithdrawConsent } from './forms.js';
-import { type LoadedPerson, profileOf } from './load-person.js';
+import { type LoadedPerson, profileOf, shownProfile } from './load-person.js';
 import { NamedCustomers } from './named-customers.js';
 import { EditContact, EditTrait, RemoveTrait } from './profile-forms.js';
+import { UncoveredAddresses } from './uncovered-addresses.js';
 import { Why } from './why.js';
 
 const TRAITS_AT_FIRST = 8;
 const TEXT_LENGTH_MAX = 200;
 
-export function contactOf(person: LoadedPerson) {
+export function contactOf(person: LoadedPerson, session: Session) {
+  const { email, phone } = shownProfile(person, session);
   return Object.entries({
-    email: profileText(person.state, 'email'),
-    phone: profileText(person.state, 'phone'),
+    email: email && printable(email),
+    phone: phone && printable(phone),
     address: addressText(person.builtIn?.profile.address),
   }).filter(([, text]) => text !== undefined);
 }
@@ -35,9 +37,9 @@ export function tagsOf({ builtIn }: LoadedPerson) {
 
 export function Contact(props: PersonProps) {
   const { person } = props;
-  const { rights } = useSession();
-  const parts = contactOf(person);
-  if (parts.length === 0 && !rights?.masked) return null;
+  const session = useSession();
+  const parts = contactOf(person, session);
+  if (parts.length === 0 && !session.rights?.masked) return null;
   return (
     <Card title="Contact" aside={<EditContact {...props} />}>
       {parts.length === 0 ? (
@@ -56,6 +58,7 @@ export function Contact(props: PersonProps) {
           ))}
         </dl>
       )}
+      {parts.length > 0 && consentsOf(person).length > 0 && <UncoveredAddresses person={person} />}
     </Card>
   );
 }
