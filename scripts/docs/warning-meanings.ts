@@ -40,7 +40,6 @@ export const WARNING_MEANINGS: Readonly<Record<string, Readonly<Record<string, s
     'other-customer': 'The sale counts for another customer.',
     'price-unknown': 'A refund does not count, because its product has no price.',
     'same-number': 'Two orders have one number, and both count.',
-    'several-providers': "Of several sources' payments or refunds, only the highest sum counts.",
     'total-stays': 'The order keeps its stored total.',
     'two-currencies': 'The sources name different currencies, and only one counts.',
     'undated-replaced': 'The report has replaced a total that may be newer.',

@@ -14,7 +14,7 @@ import { isKnown } from '../identity/person-graph.js';
  * The version of the merge rules. Raise it when the same events give a person another state or other orders. Segments
  * are then built again.
  */
-export const MERGE_VERSION = 2;
+export const MERGE_VERSION = 3;
 
 /**
  * Whether linked customers' streams of this aggregate are merged. With retention they never are, because their

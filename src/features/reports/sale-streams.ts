@@ -8,8 +8,7 @@ import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/sho
 import { isOldFact } from '../../core/shop/history.js';
 import { decide, repairsOfAppend } from '../../core/shop/sales/decide.js';
 import { asOneAppend, type Decision, type Refusal, type Target } from '../../core/shop/sales/decision.js';
-import type { LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
-import { placesOrder } from '../../core/shop/sales/match-orders.js';
+import { isActive, type LedgerEntry } from '../../core/shop/sales/ledger-entry.js';
 import { routeReport } from '../../core/shop/sales/namesakes.js';
 import { type Buyer, type Holder, hasSaleOf } from '../../core/shop/sales/order-holders.js';
 import type { NewSaleEvent, Report } from '../../core/shop/sales/report.js';
@@ -207,15 +206,17 @@ export class SaleStreams {
     );
   }
 
-  /** Voids the orders of a plain append that the customer has from a source too. */
+  /** Takes back what a plain append has counted, if the customer has it from a source too. */
   async voidAppendedCopies(customerId: string, { firstRevision, lastRevision }: StoredRange): Promise<void> {
     const voidNext = async (guards: RemovalGuards) => {
       const stream = await this.read(customerId);
       const { ledger } = stream;
       const { all } = ledger.index;
-      const appended = all.slice(all.findLastIndex(({ first }) => first.revision < firstRevision) + 1);
-      for (const entry of appended.filter((one) => placesOrder(one) && one.first.revision <= lastRevision)) {
-        const repairs = repairsOfAppend(ledger, entry, this.#targetOf(stream));
+      const appended = all
+        .slice(all.findLastIndex(({ first }) => first.revision < firstRevision) + 1)
+        .filter((one) => isActive(one) && one.first.revision <= lastRevision);
+      for (const entries of Map.groupBy(appended, (one) => one.key ?? one).values()) {
+        const repairs = repairsOfAppend(ledger, entries, this.#targetOf(stream));
         if (repairs.length === 0) continue;
         const stored = await this.#append(stream, repairs, guards, {});
         return stored && (stored.filteredEvents ? 'done' : 'voided');

@@ -5,8 +5,8 @@ import { SALE_EVENTS } from '../../core/shop/sales/report.js';
 import { sourceOrderKeysOf } from '../../core/shop/sales/source-order-keys.js';
 
 /**
- * Has the numbers of the orders that a report, a webhook, a tracked message or an import has stated. An appended order
- * whose number is not here can be no copy of one, so it is answered without reading the customer's past.
+ * Has the numbers of the orders that a report, a webhook, a tracked message or an import has stated. An append whose
+ * order number is neither here nor in `payment` can be no copy, so it is answered without reading the customer's past.
  */
 export const sourceOrdersIndex = withKeyRows(
   reservedIndex(

@@ -12,7 +12,7 @@ import { updateTables } from './update-tables.js';
  * Raise this version when the same events would give other rows, so that mirrors are loaded again. Changed columns are
  * noticed without it.
  */
-const DERIVATION_VERSION = 7;
+const DERIVATION_VERSION = 8;
 
 /** Identifies the source and the position of the tables. It changes in the same transaction as they do. */
 interface Position {

@@ -215,6 +215,12 @@ describe.each([
   ['in reverse', (reports: SaleReport[]) => reports.toReversed()],
 ])('reports that arrive %s', (_, arrange) => {
   const paidBy = (paymentId: string) => ({ paidMinor: 50, paymentId });
+  const paidAt = (source: string, id: string, minor: number, refundedMinor = 0) =>
+    payment(id, minor, { orderId: '1', refundedMinor }, source);
+  const inShop = (shop: string, fields: Partial<ReportedOrder> = {}) => ({
+    ...order(1, { paidMinor: 50, ...fields }),
+    shop,
+  });
   it.each<[string, SaleReport[], object, string?]>([
     [
       'one charge for two orders',
@@ -232,11 +238,73 @@ describe.each([
       ],
       { paidMinor: 50, net: [38] },
     ],
+    ['two providers', [order(1), payment('a', 30), paidAt('other', 'b', 20)], { paidMinor: 50 }],
     [
-      'two providers',
-      [order(1), payment('a', 30), payment('b', 20, { orderId: '1' }, 'other')],
+      'the refunds of two providers',
+      [order(1), paidAt('one', 'a', 25, 25), paidAt('other', 'b', 25, 25)],
+      { paidMinor: 50, net: [0] },
+    ],
+    [
+      'two providers only up to the total',
+      [order(1), paidAt('one', 'a', 30, 30), paidAt('other', 'b', 40, 40)],
+      { paidMinor: 50, net: [0] },
+    ],
+    [
+      'two providers up to the total that they have paid, although an edit has lowered it',
+      [order(1), order(2, { totalMinor: 40 }), paidAt('one', 'a', 25), paidAt('other', 'b', 25)],
+      { paidMinor: 50 },
+    ],
+    [
+      'two providers without an order as the higher one',
+      [paidAt('one', 'a', 30), paidAt('other', 'b', 20)],
       { paidMinor: 30 },
-      'several-providers',
+      'order-unknown',
+    ],
+    [
+      "two providers and their shop's sum",
+      [order(1, { paidMinor: 50 }), paidAt('one', 'a', 25, 5), paidAt('other', 'b', 25, 10)],
+      { paidMinor: 50, net: [35] },
+    ],
+    [
+      'two providers and a program that lists both payments',
+      [
+        order(1),
+        paidAt('one', 'a', 20, 5),
+        paidAt('other', 'b', 20, 10),
+        paidAt('erp', 'a', 20),
+        paidAt('erp', 'b', 20),
+      ],
+      { paidMinor: 40, net: [35] },
+    ],
+    [
+      'a whole payment under two ids once',
+      [order(1), paidAt('one', 'a', 50, 10), paidAt('erp', 'b', 50, 10)],
+      { paidMinor: 50, net: [40] },
+    ],
+    [
+      'a deposit that the shop lists under its own id once',
+      [order(1), paidAt('shop', 'a', 20, 5), paidAt('one', 'b', 20, 5)],
+      { paidMinor: 20, net: [45] },
+    ],
+    [
+      "a deposit under two of Stripe's ids once",
+      [order(1), paidAt('erp', 'pi_1', 20), paidAt('stripe', 'ch_1', 20)],
+      { paidMinor: 20 },
+    ],
+    [
+      'a payment with and without its shop once',
+      [order(1), paidAt('one', 'a', 20, 5), { ...paidAt('one', 'a', 20, 5), shop: 'north' }],
+      { paidMinor: 20, net: [45] },
+    ],
+    [
+      'a payment for no order with and without its shop once',
+      [payment('a', 20, {}), { ...payment('a', 20, {}), shop: 'north' }],
+      { paidMinor: 20 },
+    ],
+    [
+      'payments with one id at two times, of which one names a shop',
+      [payment('a', 20, { paidAtMs: day(-3) }), { ...payment('a', 20, {}), shop: 'north' }],
+      { paidMinor: 40 },
     ],
     [
       'an unproven payment',
@@ -256,7 +324,27 @@ describe.each([
       { placed: 2 },
       'doubtful-order',
     ],
-    ['one number in two shops', [order(1), { ...order(1), shop: 'north' }], { placed: 2 }],
+    ['one number and minute in two named shops', [inShop('south'), inShop('north')], { placed: 2 }],
+    [
+      'two named shops, and a record of one of them without the name',
+      [inShop('south'), inShop('north', { totalMinor: 9, paidMinor: 9 }), order(1, { paidMinor: 50 })],
+      { placed: 2, placedMinor: 59, paidMinor: 59 },
+    ],
+    [
+      'one number and total on two days, if one shop has no name',
+      [order(1), inShop('north', { placedAtMs: day(2) })],
+      { placed: 2 },
+    ],
+    [
+      'an order with and without its shop once',
+      [inShop('north', { refundedMinor: 5 }), order(2, { totalMinor: 40, paidMinor: 50, refundedMinor: 10 })],
+      { placed: 1, paidMinor: 50, net: [30] },
+    ],
+    [
+      'an order without a time with and without its shop once',
+      [inShop('north', { placedAtMs: undefined }), order(2, { placedAtMs: undefined })],
+      { placed: 1 },
+    ],
     ['a refund without its payment', [refund('r', 5, 'p')], { refundedMinor: 5, net: [] }, 'order-unknown'],
   ])('count %s', (_, reports, sums, warning) => {
     const ana = new Stream();

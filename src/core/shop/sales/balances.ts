@@ -7,7 +7,6 @@ import {
   countedBy,
   isActive,
   isAdHoc,
-  isCharge,
   isManual,
   isReversal,
   type LedgerEntry,
@@ -17,6 +16,7 @@ import { moneyOfMajor } from './major-units.js';
 import type { Sale } from './match-payments.js';
 import { itemsIn, type OrderValue, orderValueOf } from './order-value.js';
 import { shares } from './payment-references.js';
+import { providersIn, sumsOfParts } from './provider-parts.js';
 import { best } from './rank.js';
 import type { EntryKind } from './report.js';
 import { adHocSums, latestOfEach, mayIncludeFailed, providerSums } from './source-totals.js';
@@ -88,7 +88,7 @@ export function ofKind(entries: readonly LedgerEntry[], kind: EntryKind): Ledger
 
 /**
  * Returns the balance of a sale's payments or refunds. If sources disagree, the highest sum counts, because that source
- * has the newer export, or knows of a second charge or a gift card.
+ * has the newer export, or knows of a second charge or a gift card. Providers with ids of their own add up.
  */
 export function moneyBalanceOf(
   kind: EntryKind,
@@ -101,13 +101,15 @@ export function moneyBalanceOf(
   const hasOwn = entries.some((entry) => isAdHoc(entry) && !isManual(entry)) || entries.every(isManual);
   const byHand = hasOwn ? [] : entries.filter(isManual);
   const stating = hasOwn ? entries : entries.filter((entry) => !isManual(entry));
-  const additional = additionalMoney(stating, values);
+  const parts = sumsOfParts(kind, ofSale, values);
+  const additional = additionalMoney(stating, values, parts);
   const included = additional.length === 0 ? stating : stating.filter((entry) => !additional.includes(entry));
   const sourceGroups = [...Map.groupBy(included, sourceGroupOf).values()];
   const payments = ofKind(ofSale, 'payment');
   const sums = sourceGroups
     .map((own) => sumsOfSourceGroup(own, values, payments))
-    .filter(({ amounts }) => amounts.length > 0);
+    .filter(({ amounts }) => amounts.length > 0)
+    .concat(parts);
   const warnings: WarningCode[] = [];
   let target = sums[0] ?? NOTHING;
   if (sums.length > 1) {
@@ -118,7 +120,8 @@ export function moneyBalanceOf(
     const currency = best(currencies, (code) => [code === counted, code === value?.currency, code]);
     target = best(sums, (one) => [minorIn(one, currency), one.amounts.length])!;
     if (currencies.some((code) => minorIn(target, code) === 0)) warnings.push('two-currencies');
-    if (mayBeParts(sourceGroups.flat().filter(isActive))) warnings.push('several-providers');
+    // Only the order's total can tell whether two providers list one payment.
+    if (value?.winner === undefined && providersIn(entries).length > 1) warnings.push('order-unknown');
   }
   if (additional.length > 0) target = plus(target, sumsOfSourceGroup(additional, values));
   if (hasEqualLines(stating)) warnings.push('may-count-twice');
@@ -132,7 +135,11 @@ export function moneyBalanceOf(
  * Returns the ad hoc payments or refunds that count on top of the other sources' sums. Those sums cannot include them,
  * because they are newer and have another amount. Returns none if the result would exceed the order's total.
  */
-function additionalMoney(entries: readonly LedgerEntry[], values: readonly OrderValue[]): LedgerEntry[] {
+function additionalMoney(
+  entries: readonly LedgerEntry[],
+  values: readonly OrderValue[],
+  parts: readonly Sums[],
+): LedgerEntry[] {
   const adHoc = entries.filter(isAdHoc);
   const others = entries.filter((entry) => !isAdHoc(entry) && isActive(entry));
   if (adHoc.length === 0 || others.length === 0 || entries.length > ENTRIES_PER_SALE_MAX) return [];
@@ -153,11 +160,10 @@ function additionalMoney(entries: readonly LedgerEntry[], values: readonly Order
     !areEqual(stated, all) &&
     (placed.count === 0 ||
       plus(stated, added).amounts.every((sum) => sum.amountMinor <= minorIn(placed, sum.currency)));
-  return [...Map.groupBy(others, sourceGroupOf).values()].every((own) =>
-    hasRoom(sumsOfSourceGroup(own, values)),
-  )
-    ? additional
-    : [];
+  const stated = Array.from(Map.groupBy(others, sourceGroupOf).values(), (own) =>
+    sumsOfSourceGroup(own, values),
+  );
+  return [...stated, ...parts].every(hasRoom) ? additional : [];
 }
 
 /** Whether dated files of two custom sources list the same amount. Both count, although it may be the same money. */
@@ -241,16 +247,6 @@ export function amountOf(
     amountMinor += item.price!.amountMinor * quantity;
   }
   return { amountMinor: Math.max(0, Math.round(amountMinor)) || 0, currency };
-}
-
-/** Whether two providers may each have collected a part of the total, and no shop has stated the sum that would tell. */
-function mayBeParts(entries: readonly LedgerEntry[]): boolean {
-  const charge = entries.find(isCharge);
-  if (charge === undefined || entries.some(({ scope }) => scope === 'order')) return false;
-  const references = entries.flatMap((one) => (one.source === charge.source ? one.references : []));
-  const isOther = (one: LedgerEntry) =>
-    sourceGroupOf(one) !== sourceGroupOf(charge) && one.entrance !== 'tracking';
-  return entries.some((one) => isOther(one) && !shares(one.references, references));
 }
 
 /**

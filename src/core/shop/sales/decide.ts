@@ -20,10 +20,10 @@ import {
 } from './ledger-entry.js';
 import { canBeEmbedded, hasOtherSums, lineEvents } from './line-events.js';
 import { exceedsMatchLimits } from './match-limits.js';
-import { placesOrder } from './match-orders.js';
 import { salesOf } from './match-payments.js';
 import { itemsIn, orderValueOf } from './order-value.js';
 import { hasOrder, matchesOf } from './possible-duplicates.js';
+import { areParts } from './provider-parts.js';
 import { isMoney, isStating, type NewSaleEvent, NOTE_EVENT, type Report } from './report.js';
 import { Draft, type DraftLine } from './report-draft.js';
 import { mayBeNewer } from './source-totals.js';
@@ -70,18 +70,21 @@ export function decide(ledger: Ledger, report: Report, target: Target): Decision
 }
 
 /**
- * Returns the events that take back what a plain append has counted a second time: its order, and that order's payments
- * and refunds. Returns none if the model lacks one of them.
+ * Returns the events that correct the sales which appended entries share with a source. Returns none if the model lacks
+ * one of them.
  */
-export function repairsOfAppend(ledger: Ledger, appended: LedgerEntry, target: Target): NewSaleEvent[] {
-  const around = ledger.index.around([appended], ENTRIES_PER_SALE_MAX) ?? [];
-  const isOfSource = (entry: LedgerEntry) =>
-    placesOrder(entry) && isActive(entry) && entry.entrance !== 'append';
+export function repairsOfAppend(
+  ledger: Ledger,
+  appended: readonly LedgerEntry[],
+  target: Target,
+): NewSaleEvent[] {
+  const around = ledger.index.around(appended, ENTRIES_PER_SALE_MAX) ?? [];
+  const isOfSource = (entry: LedgerEntry) => isActive(entry) && entry.entrance !== 'append';
   if (target.isPartial || !around.some(isOfSource)) return [];
-  const sale = salesOf(around).find(({ orders }) =>
-    orders.some(({ placings }) => placings.includes(appended) && placings.some(isOfSource)),
+  const sales = salesOf(around).filter(
+    ({ entries }) => entries.some(isOfSource) && entries.some((entry) => appended.includes(entry)),
   );
-  const settlements = (sale === undefined ? [] : balancesOf(sale)).flatMap((balance) => {
+  const settlements = sales.flatMap(balancesOf).flatMap((balance) => {
     const owner = balance.kind === 'order' ? balance.value?.winner : balance.entries.findLast(isActive);
     const lacking = minus(balance.target, countedBy(balance.entries));
     return owner ? { balance, owner, events: differenceEvents(balance, lacking, owner) } : [];
@@ -215,7 +218,9 @@ function recordMatches(drafted: DraftLine, { balance, events }: Settlement, draf
   if (!isActive(entry)) return;
   const sale = draft.saleOf(drafted);
   const others = balance.entries.filter((other) => other !== entry && isActive(other));
-  decision.matches = isMoney(entry.kind) ? matchesOf(entry, sale) : others;
+  decision.matches = isMoney(entry.kind)
+    ? matchesOf(entry, sale).filter((other) => !areParts(entry, other, sale.entries))
+    : others;
   const isOrphan = !hasOrder(sale) && !sale.entries.some(({ kind }) => kind === 'payment');
   if (isOrphan && !isAdHoc(entry)) decision.warnings.add('order-unknown');
   const winner = balance.value?.winner;

@@ -28,8 +28,8 @@
  * Steps:
  * - `stored-report.ts` and `ledger-entry.ts` read events as entries.
  * - `match-orders.ts`, `match-payments.ts` and `possible-duplicates.ts` group the entries into orders and sales.
- * - `order-value.ts`, `source-totals.ts` and `balances.ts` compare what a sale is worth with what its events have
- *   counted.
+ * - `order-value.ts`, `source-totals.ts`, `provider-parts.ts` and `balances.ts` compare what a sale is worth with what
+ *   its events have counted.
  * - `plan-sale.ts` and `decide.ts` choose a writer's stream, and return the difference as events.
  * - `copies-of-other-sources.ts` finds one order among the records that two sources have for unlinked customers.
  * - `sales-view.ts` lists a reader's orders, and the events that a person's fold skips or adds.

@@ -9,6 +9,7 @@ import { isAdHoc, isManual, type LedgerEntry, timeApartMs } from './ledger-entry
 import {
   areDistinctById,
   isDeleted,
+  isSameButUnnamed,
   isSameById,
   isSameCheckout,
   SAME_CHECKOUT_WITHIN_MS,
@@ -156,8 +157,14 @@ function matchingPassOf({ shop, entrance, internalId }: LedgerEntry): number {
 
 /** A renumbered order also has placings with other numbers, which say nothing about this one. */
 function mayBeCopyIn({ placings }: Order, placing: LedgerEntry): boolean {
-  const named = placings.filter(({ key }) => key === placing.key);
+  const named = underNameOf(placing, placings).filter(({ key }) => key === placing.key);
   return named.length > 0 && named.every((other) => mayBeCopies(placing, other));
+}
+
+/** A long id can give one order two shop names. An entry with one of them is not compared with the other. */
+function underNameOf({ shop }: LedgerEntry, placings: readonly LedgerEntry[]): readonly LedgerEntry[] {
+  if (shop === undefined || !placings.some((one) => one.shop === shop)) return placings;
+  return placings.filter((one) => one.shop === shop || one.shop === undefined);
 }
 
 export function isDeletedOrder({ placings }: Order): boolean {
@@ -172,9 +179,8 @@ export function areOtherShops(one: LedgerEntry, other: LedgerEntry): boolean {
 function mayBeCopies(one: LedgerEntry, other: LedgerEntry): boolean {
   if (one.key !== other.key || areOtherShops(one, other) || areDistinctById(one, other)) return false;
   if (one.id === other.id) return true;
-  // If one source names a shop in one entry and none in the other, the entries are from different shops.
   const isOneSource = one.source === other.source && one.entrance !== 'append' && other.entrance !== 'append';
-  if (isOneSource && one.shop !== other.shop) return false;
+  if (isOneSource && one.shop !== other.shop) return isSameButUnnamed(one, other);
   // Two plain appends to one customer are always two orders. So are two imported lines with different ids.
   const isOneEntrance = one.customerId === other.customerId && one.entrance === other.entrance;
   return !(isOneEntrance && (one.entrance === 'append' || one.entrance === 'file'));
@@ -226,7 +232,7 @@ function mayBelongTo(entry: LedgerEntry, { placings }: Order): boolean {
   if (named.length === 0 && entry.references.length === 0) return false;
   const own = entry.scope === 'order' ? named.filter((placing) => haveSameWriter(placing, entry)) : [];
   if (own.length > 0 && own.every(({ namesakeId }) => namesakeId !== entry.namesakeId)) return false;
-  if (!isAdHoc(entry)) return !placings.some((placing) => areOtherShops(placing, entry));
+  if (!isAdHoc(entry)) return !underNameOf(entry, placings).some((placing) => areOtherShops(placing, entry));
   const isLongBefore = ({ atMs, entrance }: LedgerEntry) =>
     entrance !== 'tracking' && atMs !== undefined && entry.seenAtMs < atMs - SAME_PAYMENT_WITHIN_MS;
   return placings.some((placing) => haveSameWriter(placing, entry) || !isLongBefore(placing));
@@ -238,6 +244,7 @@ function rankForPart(entry: LedgerEntry, { placings, entries }: Order): Rank {
   const isSameKindOfLine = (other: LedgerEntry) =>
     other.kind === entry.kind &&
     other.key === entry.key &&
+    other.shop === entry.shop &&
     other.entrance === entry.entrance &&
     haveSameWriter(other, entry);
   // A redirected tracked message was sent for a linked customer, so it does not count as this customer's own.

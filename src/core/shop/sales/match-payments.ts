@@ -11,7 +11,7 @@ import {
   timeApartMs,
 } from './ledger-entry.js';
 import { areOtherShops, isDeletedOrder, type Order, Orders, placesOrder } from './match-orders.js';
-import { haveDifferentIds, isDeleted, TIME_TOLERANCE_MS } from './order-identity.js';
+import { haveDifferentIds, isDeleted, isSameButUnnamed, TIME_TOLERANCE_MS } from './order-identity.js';
 import { isUnique } from './payment-references.js';
 import { best, compareRanks } from './rank.js';
 import { isMoney } from './report.js';
@@ -86,8 +86,10 @@ function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: Disj
   // Programs may reuse a reference for unrelated payments. So it joins ad hoc entries only if they lack an order id, or
   // if a provider's charge has it too.
   for (const [reference, same] of byReference(charges)) {
+    const namedFor = (one: LedgerEntry) =>
+      (one.shop === undefined && same.find((other) => isSameButUnnamed(one, other))) || one;
     const nameOf = (one: LedgerEntry) =>
-      `${referenceName(one, reference)}\0${isUnique(reference) ? '' : one.source}`;
+      `${referenceName(namedFor(one), reference)}\0${isUnique(reference) ? '' : one.source}`;
     const [first = [], ...others] = Map.groupBy(same.filter(isCharge), nameOf).values();
     sets.join([
       ...first,

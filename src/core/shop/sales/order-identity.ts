@@ -9,6 +9,8 @@
  *
  * Two shops can use the same short id. So without a shop's name or a site, the time, the buyer or the total must match
  * too. If a file gives such an order a new number, two of the three must match, even in a named shop.
+ *
+ * A long id with an equal time decides before the shops' names, which a user may have left out or changed.
  */
 import { UNDATED_AT_MS } from '../../undated-time.js';
 import { type LedgerEntry, timeApartMs } from './ledger-entry.js';
@@ -53,8 +55,12 @@ export function isSameCheckout(one: LedgerEntry, other: LedgerEntry): boolean {
 export function isSameById(one: LedgerEntry, other: LedgerEntry): boolean {
   const { internalId, source, shop } = one;
   if (internalId === undefined || internalId !== other.internalId) return false;
-  if (source !== other.source || shop !== other.shop) return false;
+  if (source !== other.source) return false;
   const isSameTime = timeApartMs(one, other) <= TIME_TOLERANCE_MS;
+  // Two shops may count their orders from the same long number, so an id that repeats the number proves nothing.
+  const isDistinctive = ({ key = '' }: LedgerEntry) =>
+    isUnique(internalId) && internalId !== internalIdReference(key);
+  if (shop !== other.shop && !(isSameTime && [one, other].every(isDistinctive))) return false;
   const isSameCustomer = one.customerId === other.customerId;
   const signCount = [isSameTime, isSameCustomer, shareAmount(one, other)].filter(Boolean).length;
   const isRenumbered = one.key !== other.key;
@@ -66,6 +72,17 @@ export function isSameById(one: LedgerEntry, other: LedgerEntry): boolean {
   if (!isRenumbered) return shop !== undefined || signCount > 0;
   const areWebhooks = one.entrance === 'report' && other.entrance === 'report';
   return areWebhooks ? shop !== undefined || isSameTime || isSameCustomer : signCount > 1;
+}
+
+/**
+ * Whether one source has stated an order or a payment both with its shop's name and without. The unnamed entry may also
+ * be from a second shop, so the time must match, or the amount if a time is missing.
+ * @param other has the same order number, or the same payment id
+ */
+export function isSameButUnnamed(one: LedgerEntry, other: LedgerEntry): boolean {
+  if (one.source !== other.source || (one.shop === undefined) === (other.shop === undefined)) return false;
+  const isUntimed = [one, other].some(({ atMs }) => atMs === undefined || atMs === UNDATED_AT_MS);
+  return isUntimed ? shareAmount(one, other) : timeApartMs(one, other) <= TIME_TOLERANCE_MS;
 }
 
 /** Whether the ids show that two entries with one number are two orders. */

@@ -16,6 +16,7 @@ import {
   statedBy,
 } from './ledger-entry.js';
 import { type Order, SAME_ORDER_WITHIN_MS } from './match-orders.js';
+import { isSameButUnnamed } from './order-identity.js';
 import { shares } from './payment-references.js';
 import { best } from './rank.js';
 import { minorIn, minus, NOTHING, plus, type Sums, sumsOf, total } from './sums.js';
@@ -42,6 +43,8 @@ export function latestOfEach(entries: readonly LedgerEntry[], orders: readonly O
       ? orders.find((order) => order.entries.includes(entry))?.placings.find(({ internalId }) => internalId)
           ?.internalId
       : undefined;
+  // Within one sale, a payment without a shop is the named one with its id.
+  const named = new Map(present.flatMap((one) => (one.shop === undefined ? [] : [[one.source, one]])));
   const nameOf = (entry: LedgerEntry) => {
     const {
       source,
@@ -51,12 +54,17 @@ export function latestOfEach(entries: readonly LedgerEntry[], orders: readonly O
       id,
     } = entry;
     if (isAdHoc(entry) || (scope !== 'order' && own === undefined)) return source + id;
-    return `${source} ${scope} ${scope === 'order' ? (internalIdOf(entry) ?? key) : referenceName(entry, ownIds.get(scope + own) ?? own!)}`;
+    if (scope === 'order') return `${source} ${scope} ${internalIdOf(entry) ?? key}`;
+    const ofShop = entry.shop === undefined ? (named.get(source) ?? entry) : entry;
+    return `${source} ${scope} ${referenceName(ofShop, ownIds.get(scope + own) ?? own!)}`;
   };
   // Imported lines of one customer that have different ids are different payments, even if they share a reference.
   const areLines = (same: readonly LedgerEntry[]) =>
     internalIdOf(same[0]!) === undefined &&
-    same.every(({ entrance, customerId }) => entrance === 'file' && customerId === same[0]!.customerId);
+    same.every(
+      ({ entrance, customerId, shop }) =>
+        entrance === 'file' && customerId === same[0]!.customerId && shop === same[0]!.shop,
+    );
   const byId = Array.from(
     Map.groupBy(present, (one) => `${one.source} ${one.id} ${internalIdOf(one)}`).values(),
     latestOf,
@@ -221,6 +229,7 @@ function withoutDuplicates(entries: readonly LedgerEntry[]): LedgerEntry[] {
 
 function isDuplicate(one: LedgerEntry, other: LedgerEntry): boolean {
   const isDated = one.asOfMs !== undefined || other.asOfMs !== undefined;
+  if (isSameButUnnamed(one, other)) return true;
   if (one.entrance === other.entrance)
     return isDated && one.source !== other.source && shares(one.references, other.references);
   const [line, append] = one.entrance === 'file' ? [one, other] : [other, one];

@@ -22,8 +22,6 @@ export const WARNINGS = {
     "Several orders have this number, and the record lacks the shop's id that tells them apart. None was changed. Import a file with the column Id or order_id, or let the shop's webhook report the change.",
   'two-currencies':
     'The sources name different currencies. Only one of them counts, because Ringfold converts nothing. Send the sale in one currency from all sources.',
-  'several-providers':
-    "Several sources list single payments or refunds of this order, and only the highest sum counts. If they are parts of one total, report the order's own sums.",
   'may-count-twice':
     'Another source has reported the same amount at about the same time, and both count. If it is the same money, report it with its order id.',
   'not-compared':
