@@ -176,7 +176,8 @@ it('status and the log say what a replaced customer loses, and status notices a 
     replacement(() => true),
     2,
   );
-  const losses = /^warn.* replaces the built-in customer, .*masks.*email.*customer\.extend/;
+  const losses =
+    /^warn.* replaces the built-in customer, .*loses the built-in indexes.*email.*customer\.extend/;
   expect(await findings()).toEqual(
     lines(/^warning: the models differ.* on nodes 0, 1; \w+ on node 2/, losses),
   );

@@ -332,6 +332,7 @@ it("sees the choices, and no other metadata, through the mask of a model's own a
   forward(['--aggregate', 'activity'], await maskedToken(shop));
   expect(await typesBefore('last')).toEqual([]);
   expect(Object(receiver.accepted[0]!.data.event).metadata).toEqual({
+    masked: expect.stringContaining('no mask'),
     source: 'tracking',
     integrations: { Ads: true },
   });
