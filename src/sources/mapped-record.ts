@@ -284,7 +284,7 @@ function bySign(text: string): string | undefined {
 }
 
 function shown(text: string): string {
-  return shorten(text, SHOWN_MAX);
+  return shorten(text, SHOWN_MAX).replaceAll('\n', '\\n');
 }
 
 /** @throws BadCell that names the column and shows its text */

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
+import { defineAggregate, z } from '../../../src/core/model/index.js';
 import type { CustomerState } from '../../../src/core/shop/customer-state.js';
 import { run } from '../../support/command-line.js';
 import { startRealNode } from '../../support/real-node.js';
@@ -337,6 +338,24 @@ describe('with a mapping of your own', () => {
     const { ids, state } = await person({ email: OLD });
     expect(ids).toEqual([expect.stringMatching(OPAQUE), 'u-1']);
     expect(state.consents).toMatchObject({ letter: { withdrawnAtMs: expect.any(Number) } });
+  });
+
+  it('a user of a replaced `customer` keeps her id, and is found by her address', async () => {
+    const registered = {
+      schema: z.object({ name: z.string(), email: z.string() }),
+      fold: (count: number) => count + 1,
+    };
+    const replaced = defineAggregate({
+      type: 'customer',
+      stateVersion: 1,
+      initial: 0,
+      events: { registered },
+    });
+    await files.close();
+    files = new ImportedFiles(await startRealNode({ partitions: 1, aggregates: [replaced] }));
+    await importAll([users(`u-1,Ria Sato,${OLD}`)], ...(await mapping(REGISTERED)));
+    expect(await files.state('u-1')).toBe(1);
+    expect(await files.client.person({ email: OLD })).toMatchObject({ id: 'u-1' });
   });
 
   it.each([false, true])('users with one address keep their ids (it is an older id: %s)', async (isId) => {

@@ -1,4 +1,5 @@
 import Big from 'big.js';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../../src/core/errors.js';
 import { decimalsOf } from '../../../src/lib/numbers/money.js';
@@ -16,6 +17,20 @@ const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;
 
 describe('an amount', () => {
+  it('is read as any locale groups it, but never across two lines', () => {
+    const locale = fc.constantFrom('fr', 'sv', 'de-CH', 'en-IN');
+    const number = fc.nat(10 ** 9);
+    fc.assert(
+      fc.property(locale, number, number, (name, one, other) => {
+        const written = (value: number) => value.toLocaleString(name).replaceAll(',', ' ');
+        expect(Number(parseDecimal(written(one), 2, 'point'))).toBe(one);
+        expect(() => parseDecimal(`${written(one)}\n${written(other)}`, 2, 'point')).toThrow(
+          'several numbers',
+        );
+      }),
+    );
+  });
+
   it.each<[string, string, number, DecimalSign?]>([
     ['2,310.40', 'USD', 231_040],
     ['2.310,40', 'EUR', 231_040],

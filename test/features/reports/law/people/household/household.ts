@@ -58,8 +58,6 @@ export class Household implements Records {
   readonly #index: number;
   readonly #random: Prng;
   readonly #system: Account['system'];
-  /** A shop that imports with `--identify` does so for all its files. */
-  readonly #identifies: boolean;
 
   constructor(index: number, random: Prng) {
     this.#index = index;
@@ -67,7 +65,6 @@ export class Household implements Records {
     this.episode = EPISODES[index % EPISODES.length]!;
     this.address = `flat${index}@example.com`;
     this.#system = this.episode === 'undated yes' ? 'shopify' : random.pick(['app', 'shopify'] as const);
-    this.#identifies = random.chance(0.5);
     this.#tell();
   }
 
@@ -115,8 +112,6 @@ export class Household implements Records {
           yes: random.pick([REGISTERED_MS, undefined]),
           // An undated list does not replace an address that a program has stored.
           fileAsOfMs: RESTATED_MS,
-          // Without `--identify`, Shopify's row would go to the address's holder, and move nobody.
-          ...(finn.system === 'shopify' && !this.#identifies && { entrance: 'live' }),
           ...(finn.system === 'app' && random.chance(0.3) && { entrance: 'tracking', yes: undefined }),
         });
         return;
@@ -207,8 +202,7 @@ export class Household implements Records {
   #handOver(eva: Account): void {
     const finn = this.#account('finn');
     const isKnown = this.#random.chance(0.6);
-    // Only a writer that identifies hands an address over.
-    const entrance = this.#identifies ? this.#random.pick(['live', 'list'] as const) : 'live';
+    const entrance = this.#random.pick(['live', 'list'] as const);
     this.#register(eva, { entrance: 'live' });
     if (isKnown) this.#register(finn, { entrance: 'live', address: ownAddressOf(finn) });
     this.#arrive(eva, 2, { entrance: 'live', address: ownAddressOf(eva), asOfMs: CHANGED_MS });
@@ -234,7 +228,6 @@ export class Household implements Records {
       address: this.address,
       round,
       entrance: this.#random.pick(account.system === 'app' ? entrances : entrances.slice(0, 2)),
-      identifies: this.#identifies,
       fileAsOfMs: this.#random.pick([RESTATED_MS, undefined]),
       registeredAtMs: REGISTERED_MS,
       asOfMs: RESTATED_MS,
@@ -263,9 +256,6 @@ export class Household implements Records {
       ...details,
       address: this.address,
       entrance,
-      // Without `--identify`, a row that has only an address goes to the present holder, whatever its date.
-      identifies:
-        this.#identifies || (this.episode === 'handover before the opt-out arrives' && !details.account),
       fileAsOfMs: hasAsOf ? atMs : undefined,
       atMs: dating === 'dated' ? atMs : undefined,
     });

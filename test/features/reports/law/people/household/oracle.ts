@@ -31,15 +31,9 @@ type Verdict = 'listed' | 'in doubt' | { readonly fault: string };
 
 // Exceptions
 
-/**
- * Accounts of two systems with one address are one person, and so are Shopify's customers in a list without
- * `--identify`. The list then shows one of their names, so only the address can be judged.
- */
-function mayBeJoined({ accounts, profiles }: Records): boolean {
-  return (
-    new Set(accounts.map(({ system }) => system)).size > 1 ||
-    profiles.some((one) => one.account.system === 'shopify' && one.entrance === 'list' && !one.identifies)
-  );
+/** Accounts of two systems with one address are one person. The list then shows one of their names, so only the address can be judged. */
+function mayBeJoined({ accounts }: Records): boolean {
+  return new Set(accounts.map(({ system }) => system)).size > 1;
 }
 
 /** An opt-out may reach a former owner who had the address at its date, but no longer at its arrival. */

@@ -13,8 +13,6 @@ interface Delivered {
   readonly address: string;
   /** The round in which it first arrives. */
   readonly round: number;
-  /** For a file: whether it is imported with `--identify`. */
-  readonly identifies: boolean;
   /** For a file: its `--as-of`. */
   readonly fileAsOfMs: number | undefined;
 }

@@ -126,12 +126,12 @@ function ownFile(name: string, record: Profile | OptOut, row: object): FilePart 
 
 function file(
   vendor: string,
-  { identifies, fileAsOfMs }: Profile | OptOut,
+  { fileAsOfMs }: Profile | OptOut,
   row: object,
   mapping: readonly string[] = [],
 ): FilePart {
   const asOf =
     fileAsOfMs === undefined ? [] : ['--as-of', new Date(fileAsOfMs).toISOString(), '--on-change', 'correct'];
-  const options = [...mapping, ...(identifies ? ['--identify'] : []), ...asOf];
+  const options = [...mapping, ...asOf];
   return { kind: 'file', vendor, format: 'csv', options, records: [row] };
 }
