@@ -35,7 +35,7 @@ it only knows the removals that a backup has recorded, so back up first. If it
 is interrupted, the backups stay valid; run it again.
 
 A cluster's removals are erased from another cluster's backups only after
-\`ringfold backup --once --successor-of\`.`;
+\`ringfold backup --once --successor-of\`. Until then, the exit code is 7.`;
 
 /** A bare number is refused: it means milliseconds, so 7 typed for seven days would erase everything. */
 export function parseAge(text: string): number {

@@ -100,8 +100,11 @@ async function expectGood(backup: string): Promise<void> {
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const wrote = (text: string) => ({ type: 'wrote', data: { text } });
 const statusOf = async ({ client }: Cluster, id: string) => (await client.get(id)).status;
-const scrub = (cluster: Cluster, age = '0s') =>
-  cluster.must('backup', 'scrub', directory, '--removed-before', age);
+async function scrub(cluster: Cluster, age = '0s', exitCode: number = EXIT.ok) {
+  const result = await cluster.run('backup', 'scrub', directory, '--removed-before', age);
+  expect(result.exitCode, result.stderr).toBe(exitCode);
+  return result;
+}
 const removalLogOf = ({ node }: Cluster) => at(`.removals-${node.clusterId}.ledger`);
 
 /** Backs up ana, ben and cid as `monday`, and then removes ana. */
@@ -319,7 +322,7 @@ describe('the removal log', () => {
     await copy.client.remove('ana');
     await copy.must('backup', at('thursday'));
     expect(await (await restoredFrom('wednesday')).client.values.list('ana')).toEqual([]);
-    await scrub(copy);
+    await scrub(copy, '0s', EXIT.degraded);
     expect(await filesWith(directory, 'cart of ana')).toEqual([]);
   });
 
@@ -362,7 +365,7 @@ describe('the removal log', () => {
 
     directory = elsewhere;
     await source.must('backup', at('thursday'));
-    await scrub(source);
+    await scrub(source, '0s', EXIT.degraded);
     expect(await statusOf(await restoredFrom('tuesday'), 'ben')).toBe('found');
   });
 });

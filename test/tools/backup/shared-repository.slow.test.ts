@@ -33,6 +33,8 @@ interface Taken {
   contents: Contents;
 }
 
+const exitCodeOfScrub = (stderr: string) => (stderr.includes('has removed was left') ? 7 : 0);
+
 class World implements AsyncDisposable {
   readonly #repository: string;
   readonly #nodes: readonly [BackedUpNode, BackedUpNode];
@@ -81,9 +83,17 @@ class World implements AsyncDisposable {
         this.#erased[side].add(event.text);
         return void (await client.redact(step.customerId, event.revision, 'tag'));
       }
-      case 'scrub':
-        await node.must('backup', 'scrub', this.#repository, '--removed-before', '0s');
+      case 'scrub': {
+        const { exitCode, stderr } = await node.run(
+          'backup',
+          'scrub',
+          this.#repository,
+          '--removed-before',
+          '0s',
+        );
+        expect(exitCode, stderr).toBe(exitCodeOfScrub(stderr));
         return await this.#afterScrub();
+      }
       case 'full': {
         // Only a new chain makes the older ones unneeded.
         const directory = join(this.#repository, scheduledBackupName(Date.now()));
@@ -139,7 +149,7 @@ class World implements AsyncDisposable {
       ...(declares ? ['--successor-of', this.#nodes[1 - side]!.id] : []),
     );
     const isRefused = declares && this.#successor !== side && this.#haveDeclared.has(side);
-    expect(exitCode, stderr).toBe(isRefused ? 2 : 0);
+    expect(exitCode, stderr).toBe(isRefused ? 2 : exitCodeOfScrub(stderr));
     if (this.#successor !== side) this.#successor = declares && !isRefused ? side : undefined;
     if (declares) this.#haveDeclared.add(side);
 

@@ -34,7 +34,7 @@ let first: string;
 const tag = (node: BackedUpNode, id: string) =>
   node.client.append(id, { type: 'tagged', data: { tag: `tag of ${id}` } });
 const scrub = (...words: string[]) =>
-  copy.must('backup', 'scrub', repository, '--removed-before', '0s', ...words);
+  copy.run('backup', 'scrub', repository, '--removed-before', '0s', ...words);
 const takeOver = (location = repository) =>
   copy.backUp(location, '--successor-of', origin.id.slice(0, 8), '--scrub-after', '0s');
 const isFull = async (directory: string) => (await openBackup(directory)).manifest.since === undefined;
@@ -60,7 +60,8 @@ beforeEach(async () => {
 describe('a restored copy', () => {
   it('leaves the backups of its origin alone, and the scrub and status name the option', async () => {
     await copy.backUp(repository);
-    const { stdout, stderr } = await scrub();
+    const { exitCode, stdout, stderr } = await scrub();
+    expect(exitCode).toBe(7);
     expect(await restored(first, '--ignore-ledger')).toMatchObject({ ana: 'found' });
     const advice = `--once --successor-of ${origin.id}`;
     expect(stderr).toContain(advice);
@@ -98,7 +99,8 @@ describe('a restored copy', () => {
     await origin.client.remove('ben');
     const second = await backUpDaysAgo(origin.node, repository, 9);
     const limits = ['--keep', '1d', '--scrub-after', '0s'];
-    const { stderr } = await copy.backUp(repository, ...limits);
+    const { exitCode, stderr } = await copy.run('backup', repository, '--once', ...limits);
+    expect(exitCode).toBe(7);
     expect(await filesWith(first, 'tag of ben')).toHaveLength(1);
     expect(stderr).toContain(`old backups of cluster ${origin.id} stay`);
 
@@ -140,7 +142,7 @@ describe('a declared successor keeps the chain of its origin whole', () => {
     await target.must('restore', directory);
     expect((await target.client.get('ana', { aggregate: 'visits' })).status).toBe('removed');
 
-    await scrub();
+    expect((await scrub()).exitCode).toBe(0);
     for (const backup of await backupsIn(repository)) await checkedRowsOf(backup);
     expect(await filesWith(repository, 'page of ana')).toEqual([]);
     for (const id of ['ben', 'cid']) expect(await filesWith(repository, `page of ${id}`)).toHaveLength(2);

@@ -33,7 +33,8 @@ export async function scrubAndReport({ session, location, ageMs, round }: ScrubR
   });
   const { backups, deleted, notDue, failures, left } = report;
   for (const one of left) await notes.line(leftText(report.repository, one));
-  if (round !== undefined && rewritten.length + deleted.length + failures.length === 0) return EXIT.ok;
+  const exitCode = left.some(({ removedBy }) => removedBy.length > 0) ? EXIT.degraded : EXIT.ok;
+  if (round !== undefined && rewritten.length + deleted.length + failures.length === 0) return exitCode;
   if (backups + deleted.length + failures.length === 0) throw noRepository(location);
   for (const { directory, error } of failures)
     await notes.line(`${directory} was not scrubbed, and may hold removed customers: ${error.message}`);
@@ -47,7 +48,7 @@ export async function scrubAndReport({ session, location, ageMs, round }: ScrubR
       JSON.stringify({ repository: location, backups, rewritten, deleted, failed, left, ...rest }),
     );
   } else for (const line of summaryLines(report, rewritten.length, nextDueAt)) await out.line(line);
-  return failures.length === 0 ? EXIT.ok : exitCodeOf(failures[0]!.error.code);
+  return failures.length === 0 ? exitCode : exitCodeOf(failures[0]!.error.code);
 }
 
 function leftText(
