@@ -77,13 +77,15 @@ export async function warnOfDoubtfulPerson(
     if (RingfoldError.from(thrown).retryable) throw thrown;
   });
   if (rivalry === undefined || rivalry.otherAddresses.length === 0) return;
-  const holder = `${JSON.stringify(person.id)} holds it beside ${rivalry.otherAddresses.join(', ')}`;
+  const owners = rivalry.ownerIds.map((id) => JSON.stringify(id)).join(' and ');
+  const holder =
+    `${JSON.stringify(person.id)} holds it beside ${rivalry.otherAddresses.join(', ')}` +
+    (owners && `, and it is the own address of ${owners}`);
   // The node checks the address of a removal.
   if (action === 'remove' || rivalry.ownerIds.length === 0)
     return await session.notes.prose(printable(`The address may be a former one, or a friend's: ${holder}.`));
-  const owners = rivalry.ownerIds.map((id) => JSON.stringify(id)).join(' and ');
   const message =
-    `nothing was done, because ${who} names two people: ${holder}, and it is the own address of ${owners}. ` +
+    `nothing was done, because ${who} names two people: ${holder}. ` +
     'Compare them with `ringfold person`, and repeat the command with the right id';
   throw new RingfoldError('REVISION_CONFLICT', message);
 }

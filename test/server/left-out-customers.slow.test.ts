@@ -38,8 +38,13 @@ it('reports and removals go on while the indexes that replace the built-in ones 
     asOf: '2026-01-05T10:02:00Z',
     order: { id: '2', placedAt: '2026-01-05T10:00:00Z', currency: 'EUR', totalMinor: 100 },
   });
+  const remove = (...words: string[]) => runAt(node, ['remove', '--person', ...words, '--yes']);
+  expect(await remove('email=bo@example.com')).toMatchObject({
+    exitCode: 4,
+    stderr: expect.stringMatching(/search.*failed.*--alone/s),
+  });
   for (const person of ['email=bo@example.com', 'ana'])
-    expect(await runAt(node, ['remove', '--person', person, '--yes'])).toMatchObject({ exitCode: 0 });
+    expect(await remove(person, '--alone')).toMatchObject({ exitCode: 0 });
   expect(await client.find('email', {}).toArray()).toEqual([]);
 });
 

@@ -103,7 +103,7 @@ describe.for([{ options: [] }, { options: ['--identify'] }])('an import with $op
 
   it("reaches the others although the address's holder was removed", async () => {
     const { importWith, run, subscribed } = await openShop();
-    expect(await run('remove', '--person', 'u-1', '--yes')).toMatchObject({ exitCode: 0 });
+    expect(await run('remove', '--person', 'u-1', '--alone', '--yes')).toMatchObject({ exitCode: 0 });
     await importWith('optOuts', OPT_OUT, ...options);
     expect(await subscribed()).toEqual([]);
   });
@@ -315,7 +315,7 @@ describe('an opt-out by address', () => {
     expect(await subscribed()).toEqual(['ben']);
   });
 
-  it.for([['u-2'], ['--person', 'u-2']])(
+  it.for([['u-2'], ['--person', 'u-2', '--alone']])(
     'reaches a customer who is restored after `remove %s`',
     async (words) => {
       const { run, directory, optOut, subscribed } = await openShop();
