@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Delivery, RefusalMode } from '../../src/core/consumers.js';
+import { customerHash } from '../../src/core/hash.js';
 import { customerModel, defineAggregate, enrich, z } from '../../src/core/model/index.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, MAIL, nameOf } from '../support/consumed-node.js';
@@ -240,5 +241,39 @@ describe('a refused write that the program does not handle', () => {
     await mail.change('retry');
     expect(refusalIn(await mail.take(1)).isFinal).toBe(true);
     expect(await mail.view()).toMatchObject({ parkedCount: 0 });
+  });
+});
+
+describe('the receipt for a customer to whom a write was refused', () => {
+  const receiptOf = ({ node }: ConsumedNode, ids: string[], waitMs = 0) =>
+    node.store.awaitErasure({ customerHashes: ids.map((id) => customerHash('', id)), waitMs }, anyCall);
+  const KEPT = {
+    isComplete: false,
+    nodes: [{ obstacle: expect.stringMatching(/'mail'.*"ana".*consumers skip mail/) }],
+  };
+
+  it('is incomplete until the parked write is skipped, also after a restart', async () => {
+    const mail = await open();
+    await mail.handle('ana', credit('bob'));
+    await expect.poll(mail.view).toMatchObject({ parkedCount: 1 });
+    await mail.node.store.remove(aRemove('bob', { aggregateType: undefined }), anyCall);
+    expect(await receiptOf(mail, ['bob'])).toMatchObject(KEPT);
+    expect(await receiptOf(mail, [])).toMatchObject(KEPT);
+    expect(await receiptOf(mail, ['cid'], 10_000)).toMatchObject({ isComplete: true });
+
+    await mail.restart({ model });
+    expect(await receiptOf(mail, ['bob'])).toMatchObject({ isComplete: false });
+    await expect.poll(() => receiptOf(mail, ['bob'])).toMatchObject(KEPT);
+    await mail.change('skip', 'ana');
+    expect(await receiptOf(mail, ['bob'], 10_000)).toMatchObject({ isComplete: true });
+  });
+
+  it('is incomplete while the refusal waits for its handler, unless its sender is removed too', async () => {
+    const mail = await open('handle');
+    await mail.handle('ana', credit('bob'));
+    await mail.take(1);
+    expect(await receiptOf(mail, ['bob'])).toMatchObject(KEPT);
+    await mail.node.store.remove(aRemove('ana', { aggregateType: undefined }), anyCall);
+    expect(await receiptOf(mail, ['ana', 'bob'], 10_000)).toMatchObject({ isComplete: true });
   });
 });

@@ -99,6 +99,14 @@ export function isForgettable({ waiting, state, timers, writes, parked }: Consum
   return waiting === undefined && state.length + timers.length + writes.length + parked.length === 0;
 }
 
+/** Returns the customers to whom the stream has a write that is pending, parked or refused. */
+export function writeTargets({ writes, writesOf, timers, parked }: ConsumedStream): string[] {
+  const refused = [...timers, writesOf?.timer, ...parked.map(({ timer }) => timer)].flatMap(
+    (timer) => timer?.refusal?.write ?? [],
+  );
+  return [...writes, ...parked.flatMap((one) => one.writes), ...refused].map(({ customerId }) => customerId);
+}
+
 /** Returns the timer that delivers a refusal. It is overdue, so it comes before the stream's next event. */
 export function refusalTimer(refusal: PendingRefusal): ConsumerTimer {
   const key = `${hexText(refusal.write.appendId)}/${refusal.isFinal ? 'refused' : 'parked'}`;

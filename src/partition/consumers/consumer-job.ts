@@ -15,11 +15,11 @@ export class ConsumerJob implements Job {
   readonly logFields: { consumer: string };
   private readonly partition: ConsumedPartition;
   private readonly consumer: Consumer;
-  readonly #running: Set<Consumer>;
+  readonly #running: Map<Consumer, ConsumerRun>;
   private latest: ConsumerRun | undefined;
 
   /** @param running has the consumer during each run */
-  constructor(partition: ConsumedPartition, consumer: Consumer, running: Set<Consumer>) {
+  constructor(partition: ConsumedPartition, consumer: Consumer, running: Map<Consumer, ConsumerRun>) {
     this.#running = running;
     this.partition = partition;
     this.consumer = consumer;
@@ -37,7 +37,7 @@ export class ConsumerJob implements Job {
     try {
       const context = { ...partition, scope, consumer, pacer: new Pacer(scope) };
       this.latest = new ConsumerRun(context, this.#firstFilter(recorded));
-      this.#running.add(consumer);
+      this.#running.set(consumer, this.latest);
       await this.latest.run();
     } catch (thrown) {
       const error = RingfoldError.from(thrown);

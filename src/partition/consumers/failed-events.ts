@@ -1,5 +1,10 @@
 import { type TroubledEvent, UNTIL_RETRIED_MS } from '../../core/consumers.js';
-import type { ConsumedStream, PendingRefusal } from '../../core/stream/consumer-stream-state.js';
+import { customerHash } from '../../core/hash.js';
+import {
+  type ConsumedStream,
+  type PendingRefusal,
+  writeTargets,
+} from '../../core/stream/consumer-stream-state.js';
 import { batchesOf, mapInBatches } from '../../lib/async/batches.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import type { PartitionScope } from '../partition-scope.js';
@@ -48,6 +53,19 @@ export class FailedEvents {
       events.push(...(await Promise.all(batch.map(read))).flat());
     }
     return events.slice(0, countMax);
+  }
+
+  /** Returns the customers whose streams keep a failed write to one of the targets. */
+  async writersTo(isTarget: (customerHash: number) => boolean, countMax: number): Promise<string[]> {
+    const { progress } = this;
+    const customerIds = new Set<string>();
+    for (const name of [...this.held.keys(), ...progress.tracked.writersTo(isTarget)]) {
+      if (customerIds.size >= countMax) break;
+      // Read the row, because a customer's removal deletes it without notifying the consumer.
+      const targetIds = await progress.held.during(name, () => writeTargets(progress.get(name)));
+      if (targetIds.some((id) => isTarget(customerHash('', id)))) customerIds.add(name.customerId);
+    }
+    return [...customerIds];
   }
 
   /** Shows a failure that cannot be stored, until the delay is over or an operator says what to do. */

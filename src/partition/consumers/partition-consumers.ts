@@ -9,9 +9,13 @@ import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { checkpointIdOf, consumersOf, recordsOf } from './consumer-checkpoints.js';
 import type { ConsumedPartition, Consumer, ConsumerEnvironment } from './consumer-context.js';
 import { ConsumerJob } from './consumer-job.js';
+import type { ConsumerRun } from './consumer-run.js';
 import { IdleWatch } from './idle-watch.js';
 import { type OutboxHold, OutboxHolds } from './outbox-holds.js';
 import { storedStreams } from './stream-state-rows.js';
+
+/** Customers that a receipt names for each consumer and partition. The next receipt names further ones. */
+const NAMED_WRITERS_MAX = 5;
 
 export interface ServedConsumer {
   readonly job: ConsumerJob;
@@ -23,7 +27,7 @@ export class PartitionConsumers {
   private readonly copy: PartitionCopy;
   private readonly jobs: JobRunner;
   private readonly shared: ConsumedPartition;
-  readonly #running = new Set<Consumer>();
+  readonly #running = new Map<Consumer, ConsumerRun>();
   /** The node polls the settings several times a second, so they are parsed only when they have changed. */
   #parsed: { keepers: Checkpoints['keepers']; settings: readonly ConsumerSettings[] } = {
     keepers: [],
@@ -63,7 +67,23 @@ export class PartitionConsumers {
 
   /** Whether the checkpoint belongs to a consumer whose job runs here, with or without a process. */
   isRunning({ id, aggregateType }: CheckpointRecord): boolean {
-    return [...this.#running].some(({ name }) => checkpointIdOf(name, aggregateType) === id);
+    return this.#running.keys().some(({ name }) => checkpointIdOf(name, aggregateType) === id);
+  }
+
+  /** For a receipt: says which consumer keeps a failed write to one of the customers. Only the leader knows. */
+  async keptWrites(isTarget: (customerHash: number) => boolean): Promise<string | undefined> {
+    for (const { name } of this.settings) {
+      const run = this.#running.entries().find(([consumer]) => consumer.name === name)?.[1];
+      if (!run?.isResumed || run.isEnded)
+        return `the consumer '${name}' has not loaded its parked writes yet`;
+      const ids = await run.failures.writersTo(isTarget, NAMED_WRITERS_MAX);
+      if (ids.length > 0)
+        return (
+          `the consumer '${name}' keeps parked or refused writes, caused by ${ids.map((id) => JSON.stringify(id)).join(', ')}; ` +
+          `delete each with \`ringfold consumers skip ${name} --customer ID\``
+        );
+    }
+    return undefined;
   }
 
   /** For a backup: pauses the writes of all consumers, including consumers that begin meanwhile. */

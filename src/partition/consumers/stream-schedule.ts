@@ -1,5 +1,6 @@
 import { neededOptionsIn } from '../../core/forwarder-state.js';
-import type { ConsumedStream } from '../../core/stream/consumer-stream-state.js';
+import { customerHash } from '../../core/hash.js';
+import { type ConsumedStream, writeTargets } from '../../core/stream/consumer-stream-state.js';
 import { DueQueue } from '../../lib/collections/due-queue.js';
 import type { StreamName } from './stream-reads.js';
 import { idOf } from './stream-reads.js';
@@ -22,6 +23,8 @@ export class StreamSchedule {
   private readonly counts: FailureCounts = { waitingCount: 0, parkedCount: 0 };
   private readonly neededOptionsByStream = new Map<string, string>();
   private readonly streamsMax: number;
+  /** The streams that keep writes, with the hashes of the writes' customers. */
+  readonly #writers = new Map<string, StreamName & { targetHashes: number[] }>();
 
   constructor(streamsMax: number) {
     this.streamsMax = streamsMax;
@@ -46,11 +49,19 @@ export class StreamSchedule {
     for (const one of this.streams.values()) if (one.waitingCount + one.parkedCount > 0) yield one;
   }
 
+  writersTo(isTarget: (customerHash: number) => boolean): StreamName[] {
+    return this.#writers
+      .values()
+      .filter(({ targetHashes }) => targetHashes.some(isTarget))
+      .toArray();
+  }
+
   hasRoomFor(name: StreamName): boolean {
     return this.streams.size < this.streamsMax || this.streams.has(idOf(name));
   }
 
-  update(name: StreamName, { waiting, timers, parked }: ConsumedStream): void {
+  update(name: StreamName, stream: ConsumedStream): void {
+    const { waiting, timers, parked } = stream;
     this.forget(name);
     if (waiting === undefined && timers.length + parked.length === 0) return;
     let dueAtMs = parked.some(({ isDue }) => isDue) ? 0 : (waiting?.retryAtMs ?? Number.POSITIVE_INFINITY);
@@ -63,6 +74,8 @@ export class StreamSchedule {
     const id = idOf(name);
     const { customerId, aggregateType } = name;
     this.streams.set(id, { customerId, aggregateType, waitingCount, parkedCount: parked.length });
+    const targetHashes = writeTargets(stream).map((targetId) => customerHash('', targetId));
+    if (targetHashes.length > 0) this.#writers.set(id, { customerId, aggregateType, targetHashes });
     this.counts.waitingCount += waitingCount;
     this.counts.parkedCount += parked.length;
     const neededOptions = waiting && neededOptionsIn(waiting.message);
@@ -76,6 +89,7 @@ export class StreamSchedule {
     if (known === undefined) return;
     this.streams.delete(id);
     this.due.delete(id);
+    this.#writers.delete(id);
     this.neededOptionsByStream.delete(id);
     this.counts.waitingCount -= known.waitingCount;
     this.counts.parkedCount -= known.parkedCount;

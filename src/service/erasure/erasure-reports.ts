@@ -83,9 +83,9 @@ export class ErasureReports {
     const { customerHashes, marks } = question;
     const { database } = engine.admin;
     const members = engine.admin.members();
-    // On PostgreSQL, ask only the owners, because nodes have no files. Otherwise ask every member, because it may keep
-    // a replica that it no longer serves.
-    const owners = this.ownersOf(customerHashes);
+    // On PostgreSQL, ask only the owners of partitions, because nodes have no files. Otherwise ask every member, because
+    // it may keep a replica that it no longer serves.
+    const owners = engine.ownership.map.inOrder.map((number) => engine.ownership.ownerOf(number));
     const asked = members.filter(({ nodeId, status }) =>
       database === undefined ? status !== 'removed' : owners.includes(nodeId),
     );

@@ -13,11 +13,15 @@ const NAMED_PATHS_MAX = 4;
 
 /** One node's answers to the question whether its files still hold removed data of some customers. */
 export class LocalErasure {
-  private readonly engine: Pick<Engine, 'admin'>;
+  private readonly engine: Pick<Engine, 'admin' | 'ownership' | 'nodeId'>;
   private readonly partitions: LocalPartitions;
   private readonly moments: LocalMoments;
 
-  constructor(engine: Pick<Engine, 'admin'>, partitions: LocalPartitions, moments: LocalMoments) {
+  constructor(
+    engine: Pick<Engine, 'admin' | 'ownership' | 'nodeId'>,
+    partitions: LocalPartitions,
+    moments: LocalMoments,
+  ) {
     this.engine = engine;
     this.partitions = partitions;
     this.moments = moments;
@@ -41,6 +45,7 @@ export class LocalErasure {
     const { map } = this.partitions;
     if (map.isEmpty) return { copies: [], obstacle: 'it is still joining the cluster' };
     const hashes = new Set(customerHashes);
+    const keptWrites = await this.#keptWrites((hash) => isOfAll || hashes.has(hash));
     const copies: ErasureMark[] = [];
     const obstacles: string[] = [];
     // Any partition that shares an ancestor with the customer's may have had the customer before a split.
@@ -72,7 +77,25 @@ export class LocalErasure {
     }
     // This obstacle comes first, because waiting does not end it.
     if (recoveryCopies.length > 0) return { copies, obstacle: recoveryObstacle(recoveryCopies) };
-    return { copies, obstacle: obstacles.length === 0 ? '' : obstacles[0] + this.backupNote() };
+    return {
+      copies,
+      obstacle: keptWrites ?? (obstacles.length === 0 ? '' : obstacles[0] + this.backupNote()),
+    };
+  }
+
+  /** A consumer stores a write with the customer who has caused it, so any partition may have one. */
+  async #keptWrites(isTarget: (customerHash: number) => boolean): Promise<string | undefined> {
+    const { partitions, engine } = this;
+    if (partitions.all().every(({ consumers }) => consumers.settings.length === 0)) return undefined;
+    const owned = new Map(partitions.owned().map((partition) => [partition.number, partition]));
+    for (const number of partitions.map.inOrder) {
+      const partition = owned.get(number);
+      if (partition === undefined && (engine.ownership.ownerOf(number) ?? engine.nodeId) === engine.nodeId)
+        return `partition ${number} has no leader that could look for parked writes`;
+      const kept = await partition?.consumers.keptWrites(isTarget);
+      if (kept !== undefined) return kept;
+    }
+    return undefined;
   }
 
   /** The scans of a backup keep the replaced files of all partitions on the disk. On PostgreSQL, they delay nothing. */
