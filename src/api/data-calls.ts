@@ -130,7 +130,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'command',
     codec: callCodec<RedactRequest, RedactResult>(
       plain(v1.RedactRequest, STREAM_RULES),
-      plain(v1.RedactResponse),
+      plain(v1.RedactResponse, { otherIds: ABSENT_IF_EMPTY }),
     ),
     route: { customer: ({ customerId }) => customerId, effect: () => 'idempotent', followsSplit: true },
     right(caller, { aggregateType, replacement }) {

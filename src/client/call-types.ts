@@ -396,6 +396,8 @@ export interface RedactResult {
   /** An earlier redaction has put the same value there. */
   repeated: boolean;
   sessionToken: string;
+  /** Linked customers that had the value as an identifier. Pass them to `awaitErasure` too. */
+  otherIds?: readonly string[];
   /** The places that a redaction cannot reach, as phrases for people. */
   notCovered: string[];
 }

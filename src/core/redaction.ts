@@ -18,6 +18,8 @@ export interface RedactResult {
   /** An earlier redaction has put the same value there, and nothing was changed. */
   readonly repeated: boolean;
   readonly sessionToken: string;
+  /** Linked customers that had the value as an identifier. A receipt must cover them too. */
+  readonly otherIds?: readonly string[];
 }
 
 export const REDACTED = '"[redacted]"';
@@ -25,7 +27,6 @@ export const REDACTED = '"[redacted]"';
 /** The places that a redaction does not reach, as phrases for people. */
 export const NOT_REDACTED: readonly string[] = [
   'the same value in other events and values, and append ids that were computed from it',
-  'an identifier with the same value, until you release it',
   'the totals of projections',
   'states from before a truncation',
   'what consumers have stored',

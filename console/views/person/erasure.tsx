@@ -157,7 +157,7 @@ export function Redact({ event, onDone }: Pick<PersonProps, 'onDone'> & { event:
       onDone={onDone}
     >
       <TextChoice texts={texts} />
-      <p class="muted">You cannot undo it. Other events and identifiers with the same text keep it.</p>
+      <p class="muted">You cannot undo it. Other events with the same text keep it.</p>
     </Change>
   );
 }

@@ -46,10 +46,15 @@ async function redact(
   const { callOptions, terminal, settings, out } = session;
   const value =
     options.with === undefined ? undefined : await readJsonArgument(options.with, '--with', terminal.stdin);
-  const { notCovered, confirmed, ...result } = await session.withClient(async (client) => ({
-    ...(await client.redact(customerId, revision, path, { ...callOptions, aggregate, with: value })),
-    confirmed: await awaitReceipt(session, client, [customerId], 'the value is replaced'),
-  }));
+  const { notCovered, confirmed, ...result } = await session.withClient(async (client) => {
+    const redacted = await client.redact(customerId, revision, path, {
+      ...callOptions,
+      aggregate,
+      with: value,
+    });
+    const ids = [customerId, ...(redacted.otherIds ?? [])];
+    return { ...redacted, confirmed: await awaitReceipt(session, client, ids, 'the value is replaced') };
+  });
   const receipt = { ...confirmed, notCovered: [...new Set([...notCovered, ...confirmed.notCovered])] };
   const stream = aggregate === 'customer' ? customerId : `${customerId}/${aggregate}`;
   const place = printable(`${result.path} of ${stream}@${revision}`);

@@ -10,11 +10,13 @@ const PROFILE_EVENTS = ['registered', 'email-changed', 'phone-changed'];
 /**
  * Returns the email addresses and phone numbers that the customer has had. A customer that was never identified has its
  * addresses and numbers only in its events, or as its id.
+ * @param skippedRevision an event to leave out
  */
 export async function profileIdentifiers(
   services: IdentityServices,
   customerId: string,
   context: CallContext,
+  skippedRevision?: number,
 ) {
   const found = new Map<string, Identifier>();
   const add = (kind: string, value: unknown) => {
@@ -22,7 +24,7 @@ export async function profileIdentifiers(
     if (identifier !== undefined && !isJunk(identifier)) found.set(nameOf(identifier), identifier);
   };
   for await (const event of services.streams.events(customerId, customerAggregate, context)) {
-    if (!PROFILE_EVENTS.includes(event.type)) continue;
+    if (!PROFILE_EVENTS.includes(event.type) || event.revision === skippedRevision) continue;
     // A model file may have replaced the aggregate, so the data can be anything.
     const { email, phone } = Object(event.data);
     add('email', email);

@@ -13,6 +13,7 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import { eventPath, REDACTED, type RedactRequest, type RedactResult } from '../../core/redaction.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { CONTACT_FIELDS } from '../../core/shop/customer-profile.js';
+import { isContactKind } from '../../core/shop/possibly-related-customers.js';
 import { BILLED_ON_FIELD, isBillingName, RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import { timesOf } from '../../core/shop/profile/change.js';
 import {
@@ -39,8 +40,11 @@ import {
   type ReservedStreams,
   STREAM_EXISTS,
 } from '../base/reserved-streams.js';
+import { isSameIdentifier, normalized } from '../identity/identifiers.js';
 import { RETRACTED_ADDRESS } from '../identity/person-contact.js';
+import type { IdentityServices } from '../identity/services.js';
 import { statedTimes } from '../identity/stated-times.js';
+import { releaseRedacted } from '../removal/release-redacted.js';
 import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
 
 interface RedactionParts {
@@ -51,6 +55,7 @@ interface RedactionParts {
   readonly clock: Clock;
   /** Redacts one event on this node. It succeeds only if the node owns the customer. */
   redactOne(request: RedactRequest, context: CallContext): Promise<RedactResult>;
+  readonly services: IdentityServices;
 }
 
 /** A profile's value within an event. */
@@ -58,6 +63,7 @@ interface ValueInEvent extends Field {
   readonly value: unknown;
   readonly path: ValuePath;
   readonly isRestated?: boolean;
+  readonly replacement?: unknown;
 }
 
 /**
@@ -68,7 +74,7 @@ const COPIES_MAX = 1000;
 const CONTACT_EVENTS = ['registered', ...CONTACT_FIELDS.map((field) => `${field}-changed`)];
 
 /**
- * Redacts an event and its copies. The event itself comes last, so that a retry can still read the value and find the
+ * Redacts an event and its copies, and releases an identifier with the value. The event itself comes last, so that a retry can still read the value and find the
  * copies.
  */
 export async function redactWithCopies(
@@ -80,16 +86,21 @@ export async function redactWithCopies(
   if (utf8Text(request.replacement) === JSON.stringify(RETRACTED_NAME))
     return await parts.redactOne(request, caller);
   const context = new InnerContext(caller);
-  const redacted = await erasedBy(parts, request, context);
+  const replaced = await erasedBy(parts, request, context);
+  const redacted = parts.profiles.keepsTimes ? replaced : [];
   const erased = redacted.filter((one) => one.kind !== 'tags');
   // A contact that leaves a profile was somebody else's address, so the customer's own may still come.
   const isErasure = utf8Text(request.replacement) !== JSON.stringify(RETRACTED_ADDRESS);
+  const redactEvent = async () => {
+    const otherIds = isErasure ? await releaseContacts(parts, request, replaced, context) : [];
+    return { ...(await parts.redactOne(request, caller)), ...(otherIds.length > 0 && { otherIds }) };
+  };
   const times = redactionTimes(isErasure ? redacted : [], parts.clock.nowMs());
   if (redacted.length > erased.length) await recordTimes(parts, request.customerId, times, context);
   const copies = erased.length === 0 ? [] : await copiesOf(parts, request, erased, context);
   // If the redaction affects no profile value in `customer`, redact only the named event.
   if (erased.length === 0 || [request, ...copies].every(({ aggregateType }) => aggregateType !== CUSTOMER))
-    return await parts.redactOne(request, caller);
+    return await redactEvent();
   // Removing `activity` would not help with billing names, of which each order has one.
   if (copies.length > COPIES_MAX && !copies.some(({ path }) => path[0] === 'metadata'))
     throw tooManyCopies(copies.length);
@@ -101,11 +112,28 @@ export async function redactWithCopies(
   if (isErasure) await recordTimes(parts, request.customerId, times, context);
   await outdateStatements(parts, request.customerId, current, context);
   for (const copy of copies) await parts.redactOne(copy, caller);
-  const result = await parts.redactOne(request, caller);
+  const result = await redactEvent();
   await redactLateCopies(parts, request, erased, copies, context);
   // If the redaction has removed a field, an earlier event supplies its value, and that one needs the later date too.
   await outdateStatements(parts, request.customerId, current, context);
   return result;
+}
+
+/** Returns the linked customers whose identities had one of the values. */
+async function releaseContacts(
+  { services }: RedactionParts,
+  request: RedactRequest,
+  replaced: readonly (Redactable & Partial<Pick<ValueInEvent, 'value' | 'replacement'>>)[],
+  context: CallContext,
+): Promise<string[]> {
+  const changedIds: string[] = [];
+  for (const { kind, name, value, replacement } of replaced) {
+    if (kind !== 'contact' || !isContactKind(name) || typeof value !== 'string') continue;
+    const contact = normalized({ kind: name, value });
+    if (!isSameIdentifier(contact, normalized({ kind: name, value: String(replacement) })))
+      changedIds.push(...(await releaseRedacted(services, request, contact, context)));
+  }
+  return changedIds.filter((id) => id !== request.customerId);
 }
 
 /**
@@ -165,8 +193,7 @@ async function erasedBy(
 ): Promise<(ValueInEvent | Extract<Redactable, { kind: 'tags' }>)[]> {
   const { aggregateType, revision, replacement } = request;
   const [part, ...path] = eventPath(request.path);
-  const mayHaveValues =
-    parts.profiles.keepsTimes && part === 'data' && [CUSTOMER, ACTIVITY].includes(aggregateType);
+  const mayHaveValues = part === 'data' && [CUSTOMER, ACTIVITY].includes(aggregateType);
   if (!mayHaveValues || request.path.length === 0 || !Number.isSafeInteger(revision) || revision < 0)
     return [];
   for await (const event of eventsOf(parts, request, context, revision)) {
@@ -185,8 +212,8 @@ async function erasedBy(
       return tag === Object(data).tag ? [] : [{ kind: 'tags', name: String(tag) }];
     const isRestated = metadataOf(event).restated === true;
     return valuesIn(event)
-      .map((one) => ({ ...one, isRestated }))
-      .filter((one) => !isSameValue(valueAt(before, one.path), valueAt(data, one.path)));
+      .map((one) => ({ ...one, isRestated, replacement: valueAt(data, one.path) }))
+      .filter((one) => !isSameValue(valueAt(before, one.path), one.replacement));
   }
   return [];
 }

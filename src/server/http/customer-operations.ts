@@ -264,11 +264,14 @@ function redactEvent({ calls }: HttpEnvironment): Operation {
       const path = parsePath(body.path);
       const replacement = body.with === undefined ? NO_BYTES : utf8Bytes(JSON.stringify(body.with));
       const request = { customerId: id, aggregateType: aggregate, revision, path, replacement };
+      const { otherIds = [], ...result } = await calls.redact(request, context);
       return {
         path: pathText(eventPath(path)),
-        ...(await calls.redact(request, context)),
+        ...result,
         notCovered: NOT_REDACTED,
-        receipt: receipt ? await receiptOf(calls, [id], 'the value is replaced', context) : undefined,
+        receipt: receipt
+          ? await receiptOf(calls, [id, ...otherIds], 'the value is replaced', context)
+          : undefined,
       };
     },
   });

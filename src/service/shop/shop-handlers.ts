@@ -53,6 +53,7 @@ export function shopHandlers(services: ShopServices): FeatureHandlers {
     profiles: people.profiles.streams,
     model,
     clock: people.services.clock,
+    services: people.services,
     redactOne: store.redact.bind(store),
   };
   const writeChecks = [

@@ -56,17 +56,18 @@ describe('a removal by an address, but not an export,', () => {
   });
 });
 
-describe('an address that is redacted, but still an identifier', () => {
+describe('a redacted address', () => {
   async function redact(id: string, email: string) {
     const event = (await collect(shop.shop.client.read(id))).find(({ data }) => Object(data).email === email);
     const words = [id, String(event!.revision), 'email', '--with', '"redacted@example.invalid"'];
     expect((await shop.run('redact', ...words)).exitCode).toBe(0);
   }
 
-  it('stays the present one', async () => {
+  it('is the present one if it becomes an identifier again', async () => {
     const { ida, home } = names();
     await state(ida, home, month(1));
     await redact(ida, home);
+    await shop.shop.client.identify({ customerId: ida, email: home });
     expect((await shop.erase(home)).customerIds).toEqual([ida]);
   });
 

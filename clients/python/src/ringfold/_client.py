@@ -358,7 +358,7 @@ class Client:
         answer = pb.RedactResponse.FromString(
             await self._calls.unary("Redact", request, customer_id, timeout)
         )
-        return RedactResult(answer.repeated, answer.session_token)
+        return RedactResult(answer.repeated, answer.session_token, tuple(answer.other_ids))
 
     async def await_erasure(
         self, customer_ids: Sequence[str], *, wait: float = erasure.WAIT_SECONDS_DEFAULT

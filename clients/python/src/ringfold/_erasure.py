@@ -28,6 +28,8 @@ class RedactResult:
     repeated: bool
     """An earlier redaction, or this call's own retry, has put the same value there."""
     session_token: str
+    other_ids: tuple[str, ...] = ()
+    """Linked customers that had the value as an identifier. Pass them to `await_erasure` too."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -380,7 +380,8 @@ class RedactRequest(_Message):
 class RedactResponse(_Message):
     repeated: bool
     session_token: str
-    def __init__(self, *, repeated: bool | None = ..., session_token: str | None = ...) -> None: ...
+    other_ids: Sequence[str]
+    def __init__(self, *, repeated: bool | None = ..., session_token: str | None = ..., other_ids: Sequence[str] | None = ...) -> None: ...
 
 class Redaction(_Message):
     class Replacement(_Message):
