@@ -150,7 +150,7 @@ it('the command prints each result with its warnings, and says where it stopped'
   });
 });
 
-it('a masked account sees no traits, and all other activity', async () => {
+it('a masked account sees no traits, and a page view without its path', async () => {
   const masked = shop.clientWith(
     await shop.grant('support', { read: ['*'], append: ['customer'], masked: true }),
   );
@@ -170,7 +170,7 @@ it('a masked account sees no traits, and all other activity', async () => {
     expect(inspect(seen, { depth: null })).not.toMatch(/illness|gout/);
   }
   const page = (await collect(masked.read('pia', { aggregate: 'activity' }))).at(-1);
-  expect(page).toMatchObject({ data: { path: '/' }, metadata: { source: 'tracking' } });
+  expect([page?.type, page?.data, page?.metadata.source]).toEqual(['page', {}, 'tracking']);
   await expect(masked.report(profile)).rejects.toMatchObject(DENIED);
 });
 
