@@ -41,7 +41,7 @@ export interface SegmentMember {
   customerIds: readonly string[];
   /** The name in the profile. A masked account gets no `name`, `email`, `phone` or `traits`. */
   name?: string;
-  /** The person's address. If the condition requires a consent, it is the address of the customer who gave it. */
+  /** The person's address. Absent if the condition rests on a consent that does not cover it. */
   email?: string;
   /** Chosen like `email`. */
   phone?: string;

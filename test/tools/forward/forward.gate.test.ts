@@ -86,18 +86,19 @@ it('sends who has entered and is still a member, with the address that the conse
   for (const name of ['news', 'other']) await client.segments.define(name, { consent: PURPOSE.purpose });
   await expect.poll(() => client.segments.list()).toMatchObject([{ status: 'live' }, { status: 'live' }]);
   await register('al', { phone: '+4930111111' });
-  await register('bo', { phone: '+4930222222' });
+  await register('bo', { email: 'al@example.com', phone: '+4930222222' });
   await client.link('al', 'bo');
   for (const id of ['al', 'quitter']) await agree(id);
   await expect.poll(count).toBe(3);
   await client.append('quitter', { type: 'consent-withdrawn', data: PURPOSE });
-  expect(await client.person('al')).toMatchObject({ state: { profile: { email: 'bo@example.com' } } });
+  expect(await client.person('al')).toMatchObject({ state: { profile: { phone: '+4930222222' } } });
   forward('--segment', 'news');
   await expect.poll(() => receiver.accepted).not.toEqual([]);
   await expect.poll(status).toMatchObject({ appendsBehind: 0, waiting: 0 });
   expect(receiver.requests).toMatchObject([
-    { type: 'entered', data: { person: { name: 'al', email: 'al@example.com', phone: '+4930111111' } } },
+    { type: 'entered', data: { person: { name: 'bo', email: 'al@example.com' } } },
   ]);
+  expect(receiver.requests[0]!.data.person).not.toHaveProperty('phone');
   expect(await forward('--segment', 'newz').ended).toMatchObject({
     exitCode: 2,
     stderr: expect.stringContaining("no segment 'newz'"),

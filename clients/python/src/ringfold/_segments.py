@@ -66,7 +66,7 @@ class SegmentMember:
     customer_ids: list[str]
     name: str | None
     email: str | None
-    """If the segment rests on a consent, this is the address of the customer who gave it."""
+    """The person's address, unless the segment rests on a consent that does not cover it."""
     traits: dict[str, Any] | None = None
     phone: str | None = None
     """Chosen like `email`."""
