@@ -5,7 +5,7 @@
  *
  * The shop reverses items, refunds, disputes and whole orders, and changes buyers. Its orders have included or added
  * taxes, shipping, kept fees, exchanges and late discounts. Some are replaced, renumbered or redated, or share a name.
- * Some are trashed or deleted before an older webhook arrives. No shop has a name, and each order has one currency.
+ * Some are trashed or deleted before an older webhook arrives. Only one copy's file names its shop. Each order has one currency.
  *
  * Shopify's files are CSV, REST and GraphQL, and WooCommerce's are REST. The records are generated, and those for a
  * late discount in the REST API are inferred. The oracle adds up what was paid, refunded and is still owed, and sees no
@@ -29,6 +29,7 @@ import {
   finalCharge,
   finalDeletion,
   finalOrder,
+  finalOrderAndNamedFile,
   formsOf,
   olderWebhooks,
   orderFile,
@@ -103,9 +104,10 @@ function shopCopiesOf(sale: Sale): Teller[] {
     name: `final ${form} file`,
     ofOrder: (telling: Telling) => orderFile(telling, END_MS, form),
   }));
-  return sale.order && isVoid(stateOf(sale.order))
+  if (sale.order === undefined) return files;
+  return isVoid(stateOf(sale.order))
     ? [...files, { name: 'deletion first', ofOrder: finalDeletion }]
-    : files;
+    : [...files, { name: 'shop named only in the file', ofOrder: finalOrderAndNamedFile }];
 }
 
 /** If the order has failed, or is trashed or deleted, an older webhook follows. It must not bring the order back. */

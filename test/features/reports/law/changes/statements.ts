@@ -67,6 +67,13 @@ export function finalOrder(telling: Telling): Statement[] {
   return orderWebhooks(telling, stateOf(telling.sale.order!));
 }
 
+/** Only an address shows that the file's buyer is the webhooks', because a customer number belongs to one shop name. */
+export function finalOrderAndNamedFile(telling: Telling): Statement[] {
+  const named = { ...telling, importOptions: [...telling.importOptions, '--source', 'november'] };
+  const file = needsAddress(stateOf(telling.sale.order!)) ? [] : orderFile(named, END_MS, 'REST');
+  return [...finalOrder(telling), ...file];
+}
+
 /** The deletion alone, although WooCommerce may also send an update. */
 export function finalDeletion(telling: Telling): Statement[] {
   const { vendor, id } = telling.sale.order!;

@@ -59,11 +59,13 @@ export async function check(shop: TrackedShop, trials: readonly SalesTrial[]): P
         .map((order) => rightSumsOf(order, statements));
       const compare = comparer(id, faults);
       const identified = await client.person<CustomerState>({ email: id });
-      if (identified) compare('person by address', foundState(identified.state), rightState(right));
-      // A guest whom only webhooks have named has an id of Ringfold's.
+      // A guest whom only webhooks and files have named has an id of Ringfold's.
       const named = await client.person<CustomerState>(id);
-      const person =
-        named ?? (statements.some(({ kind }) => kind.endsWith('-webhook')) ? identified : undefined);
+      // An order under a buyer's second address makes the first a former one, which may pass to a new, empty guest.
+      const hasTwo = history.buyers.some(({ emails }) => emails[0] === id && emails.length > 1);
+      const ofAddress = hasTwo && named?.id !== identified?.id ? [] : right;
+      if (identified) compare('person by address', foundState(identified.state), rightState(ofAddress));
+      const person = named ?? identified;
       const customerId = named ? id : (person?.id ?? id);
       compare('person', foundState(person?.state), rightState(right));
       if (person?.state === undefined) continue;

@@ -7,6 +7,7 @@ import {
   type History,
   HOUR_MS,
   type Item,
+  isOfStripe,
   type Order,
   orderAt,
   type Shop,
@@ -17,6 +18,7 @@ import {
 const SHOPS: readonly Shop[] = [
   { name: undefined, vendor: 'shopify' },
   { name: 'north', vendor: 'shopify' },
+  { name: 'east', vendor: 'shopify' },
   { name: 'south', vendor: 'woocommerce' },
 ];
 
@@ -34,9 +36,12 @@ export function generateHistory(index: number, random: Prng): History {
   const orders: Order[] = [];
   for (let count = random.pick([1, 1, 1, 2]); count > 0; count--) {
     const shops = random.shuffled(SHOPS).slice(0, random.chance(0.35) ? 2 : 1);
+    const newTime = () => START_MS + random.below(24 * 25) * HOUR_MS + random.between(1, 3000) * 1000;
+    // Only their names tell two shops apart that have one number in one minute.
+    const sharedTimeMs = shops.every(({ name }) => name) && random.chance(0.4) ? newTime() : undefined;
     for (const shop of shops) {
       const buyer = buyers[random.chance(0.8) ? 0 : 1]!;
-      const placedAtMs = START_MS + random.below(24 * 25) * HOUR_MS + random.between(1, 3000) * 1000;
+      const placedAtMs = sharedTimeMs ?? newTime();
       const order: Order = {
         shop,
         number: String(100_000 + 10 * index + count),
@@ -94,7 +99,7 @@ class OrderLife {
       if (!isNumberShared && (!isGift || order.namesCharge) && random.chance(0.3)) this.#addItem();
       for (let refunds = random.pick([0, 0, 1, 2, 3]); refunds > 0; refunds--)
         this.#refund(random.pick(order.charges));
-      if (random.chance(0.2)) this.#dispute(random.pick(order.charges));
+      if (random.chance(0.2)) this.#dispute(random.pick(order.charges.filter(isOfStripe)));
     }
     if (random.chance(0.25)) order.cancelledAtMs = this.#later();
   }
@@ -104,11 +109,11 @@ class OrderLife {
     return this.#nowMs;
   }
 
-  #charge(email: string, namesOrder: boolean, atMs: number): void {
+  #charge(email: string, namesOrder: boolean, atMs: number, provider: Charge['provider'] = 'stripe'): void {
     const { number, shop, charges } = this.#order;
     const { totalMinor, paidMinor } = orderAt(this.#order, atMs);
-    const id = `ch_${shop.name ?? 'main'}${number}x${charges.length}`;
-    charges.push({ id, atMs, amountMinor: totalMinor - paidMinor, email, namesOrder, refunds: [] });
+    const id = `${provider === 'stripe' ? 'ch' : 'pay'}_${shop.name ?? 'main'}${number}x${charges.length}`;
+    charges.push({ id, atMs, amountMinor: totalMinor - paidMinor, provider, email, namesOrder, refunds: [] });
   }
 
   #addItem(): void {
@@ -120,6 +125,7 @@ class OrderLife {
       this.#random.pick(buyer.emails),
       true,
       shop.vendor === 'woocommerce' ? this.#nowMs : this.#later(),
+      this.#random.pick(['stripe', 'paypal', 'paypal'] as const),
     );
   }
 

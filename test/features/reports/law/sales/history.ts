@@ -16,7 +16,7 @@ export interface Shop {
 export interface Buyer {
   /** A default import uses an address as the customer id. */
   readonly emails: readonly string[];
-  /** A guest has none, and is never linked. */
+  /** A guest has none. */
   readonly accountId: string | undefined;
 }
 
@@ -38,6 +38,8 @@ export interface Transfer {
 }
 
 export interface Charge extends Transfer {
+  /** PayPal sends only reports. */
+  readonly provider: 'stripe' | 'paypal';
   readonly email: string;
   readonly namesOrder: boolean;
   readonly refunds: Transfer[];
@@ -60,6 +62,8 @@ export interface Order {
   cancelledAtMs?: number;
   /** If the shop's records have one, then the tracked messages have it in place of the number. */
   internalId?: number;
+  /** Shopify's id, which only the shop's own records have. */
+  longId?: number;
 }
 
 export interface History {
@@ -107,4 +111,8 @@ export function orderAt(order: Order, timeMs: number) {
 /** Whether somebody whom no link connects with the buyer has paid. */
 export function isPaidByStranger({ charges, buyer }: Order): boolean {
   return charges.some(({ email }) => !buyer.emails.includes(email));
+}
+
+export function isOfStripe({ provider }: Charge): boolean {
+  return provider === 'stripe';
 }

@@ -5,7 +5,7 @@ import { generateHistory } from './generate-history.js';
 import { END_MS, type History, isPaidByStranger } from './history.js';
 import { isOfUnlinked, withOtherNames } from './other-names.js';
 import { render } from './render.js';
-import { generateStatements, generateWebhooks, linksOf } from './statements.js';
+import { generateStatements, generateWebhooks, guestLinksOf, linksOf } from './statements.js';
 
 export const SALES: Law<SalesTrial> = { trialOf, defineSegments, check };
 
@@ -19,9 +19,9 @@ function trialOf(index: number): SalesTrial {
   const statements = withOtherNames(history, [...others, ...webhooks], random);
   const rounds = pickRounds(random);
   const planned = statements.flatMap((statement) =>
-    // Two plain appends are two orders.
+    // Two plain appends are two orders, or two payments.
     roundsOf(rounds, random)
-      .slice(0, statement.kind === 'append' ? 1 : undefined)
+      .slice(0, statement.kind.startsWith('append') ? 1 : undefined)
       .map((round) => ({ round, statement })),
   );
   // Writers who race for unlinked customers may miss each other. The next report of the order repairs that.
@@ -47,6 +47,7 @@ function trialOf(index: number): SalesTrial {
     ...linksOf(history).flatMap((input) =>
       roundsOf([...rounds, 2], random).map((round) => ({ round, input })),
     ),
+    ...guestLinksOf(history, statements).map((input) => ({ round: REPAIR_ROUND, input })),
   ]);
   return {
     index,

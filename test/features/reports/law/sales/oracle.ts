@@ -32,9 +32,12 @@ export function rightSumsOf(order: Order, all: readonly Statement[]): OrderSums 
   const shown = ofShop.filter(hasSums).map(({ asOfMs }) => orderAt(order, asOfMs));
   const about = (charge: Charge) => statements.filter((one) => 'charge' in one && one.charge === charge);
   const charges = order.charges.filter((charge) => about(charge).length > 0);
+  const appended = (kind: Statement['kind']) =>
+    sum(of(kind).map((one) => ('transfer' in one ? one.transfer.amountMinor : 0)));
   const cancelledMinor = isCancelled ? totalMinor : 0;
   const refundedMinor = Math.max(
     ...shown.map((one) => one.refundedMinor),
+    appended('appended-refund'),
     sum(charges.map((charge) => sumUntil(returnsOf(charge), latest(about(charge).filter(hasSums))))),
     Math.min(
       totalMinor,
@@ -47,7 +50,11 @@ export function rightSumsOf(order: Order, all: readonly Statement[]): OrderSums 
     itemCount: sum(items.map(({ quantity }) => quantity)),
     totalMinor,
     cancelledMinor,
-    paidMinor: Math.max(...shown.map((one) => one.paidMinor), sum(charges.map((one) => one.amountMinor))),
+    paidMinor: Math.max(
+      ...shown.map((one) => one.paidMinor),
+      appended('appended-payment'),
+      sum(charges.map((one) => one.amountMinor)),
+    ),
     refundedMinor,
     netSalesMinor: totalMinor - Math.max(cancelledMinor, refundedMinor),
     items: items.map(({ quantity, sku }) => `${quantity} ${sku}`).sort(),

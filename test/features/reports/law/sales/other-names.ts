@@ -1,12 +1,13 @@
 /**
- * Lets the sources name some orders or buyers in ways that no link resolves. Only the number, the total and the time then
- * show that the records are one order. So this leaves out edited orders, and numbers that two shops use.
+ * Lets the sources name some orders, shops or buyers in ways that no link resolves. Only the number, the total and the time then
+ * show that the records are one order. So this leaves out numbers that two shops use, and renames only the shop of an edited order.
  */
 import type { Prng } from '../../../../../src/lib/numbers/prng.js';
-import { END_MS, type History, type Order } from './history.js';
+import { END_MS, type History, type Order, refundsOf } from './history.js';
 import type { Statement } from './statements.js';
 
 const INTERNAL_ID_OFFSET = 800_000;
+const LONG_ID_OFFSET = 5_512_345_000_000;
 
 /** The customers that only a tracked message or another program knows. They must be left with nothing. */
 export function unlinkedIdsOf({ number }: Order): [tracked: string, reported: string] {
@@ -18,12 +19,14 @@ export function withOtherNames({ orders }: History, all: readonly Statement[], r
   return orders.flatMap((order) => {
     const own = all.filter((statement) => statement.order === order);
     const isShared = orders.some((other) => other !== order && other.number === order.number);
-    if (isShared || order.versions.length > 1) return own;
+    if (isShared) return own;
+    if (order.shop.name !== undefined && random.chance(0.4)) return withOtherShopNames(order, own, random);
+    if (order.versions.length > 1) return own;
     const { accountId } = order.buyer;
     const ways = [
       unlinked,
       unlinked,
-      ...(accountId === undefined ? [] : [appended]),
+      ...(accountId === undefined ? [] : [appended, appended]),
       ...(order.shop.vendor === 'woocommerce' ? [trackedById, trackedById] : []),
     ];
     return random.pick(ways)(order, own, random);
@@ -47,8 +50,35 @@ function trackedById(order: Order, own: readonly Statement[]): Statement[] {
   return withProof(order, own);
 }
 
-function appended(order: Order, own: readonly Statement[]): Statement[] {
-  return [...own, { kind: 'append', order, asOfMs: order.placedAtMs, customerId: order.buyer.accountId! }];
+/** Some of the shop's records leave its name out. With a long id, some give another name. */
+function withOtherShopNames(order: Order, own: readonly Statement[], random: Prng): Statement[] {
+  const { shop, email } = order;
+  const hasLongId = shop.vendor === 'shopify' && random.chance(0.6);
+  if (hasLongId) order.longId = LONG_ID_OFFSET + Number(order.number);
+  const renamed = own.map((statement) => {
+    const isOfVendor = statement.kind === 'shop-row' || statement.kind === 'shop-webhook';
+    if (!isOfVendor && statement.kind !== 'order-report') return statement;
+    const name = random.pick([shop.name, undefined, hasLongId && isOfVendor ? 'november' : undefined]);
+    return { ...statement, shop: { ...shop, name } };
+  });
+  // Only a record with the id connects the two names.
+  return hasLongId ? [...renamed, { kind: 'shop-row', order, asOfMs: END_MS, email }] : renamed;
+}
+
+/** The application appends the order, all its money, or both. It knows of no dispute, and its money names no charge. */
+function appended(order: Order, own: readonly Statement[], random: Prng): Statement[] {
+  const ofOrder = { order, customerId: order.buyer.accountId! };
+  const placed: Statement = { ...ofOrder, kind: 'append', asOfMs: order.placedAtMs };
+  if (order.charges.some(({ namesOrder, dispute }) => !namesOrder || dispute)) return [...own, placed];
+  const money = [...order.charges, ...refundsOf(order)].map(
+    (transfer): Statement => ({
+      ...ofOrder,
+      kind: 'provider' in transfer ? 'appended-payment' : 'appended-refund',
+      asOfMs: transfer.atMs,
+      transfer,
+    }),
+  );
+  return [...own, ...money, ...(random.chance(0.5) ? [placed] : [])];
 }
 
 /** Adds a record of the shop and the tracked checkout, if they are missing. */

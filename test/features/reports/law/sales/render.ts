@@ -17,7 +17,7 @@ export function render(statement: Statement, importOptions: readonly string[] = 
   const { order, asOfMs } = statement;
   const asOf = new Date(asOfMs);
   const options = ['--as-of', iso(asOfMs), '--on-change', 'correct', ...importOptions];
-  const { name: shop, vendor } = order.shop;
+  const { name: shop, vendor } = statement.shop ?? order.shop;
   switch (statement.kind) {
     case 'shop-row': {
       const shown = { ...order, email: statement.email };
@@ -39,6 +39,13 @@ export function render(statement: Statement, importOptions: readonly string[] = 
       const itemCount = sum(items.map(({ quantity }) => quantity));
       const data = { orderId: order.number, itemCount, total: { amountMinor, currency: order.currency } };
       const events = [{ type: 'order-placed', data, occurredAt: asOf }];
+      return { kind: 'append', customerId: statement.customerId, events };
+    }
+    case 'appended-payment':
+    case 'appended-refund': {
+      const type = statement.kind === 'appended-payment' ? 'payment-received' : 'payment-refunded';
+      const amount = { amountMinor: statement.transfer.amountMinor, currency: order.currency };
+      const events = [{ type, data: { orderId: order.number, amount }, occurredAt: asOf }];
       return { kind: 'append', customerId: statement.customerId, events };
     }
     case 'charge-webhook':
@@ -72,7 +79,7 @@ export function render(statement: Statement, importOptions: readonly string[] = 
       };
       return {
         kind: 'report',
-        report: { source: 'stripe', ...(hasShop && shop && { shop }), ...who, asOf, payment },
+        report: { source: charge.provider, ...(hasShop && shop && { shop }), ...who, asOf, payment },
       };
     }
     case 'refund-report': {
@@ -85,7 +92,10 @@ export function render(statement: Statement, importOptions: readonly string[] = 
         paymentId: statement.charge.id,
         ...(statement.hasOrder && { orderId: order.number }),
       };
-      return { kind: 'report', report: { source: 'stripe', ...statement.who, asOf, refund } };
+      return {
+        kind: 'report',
+        report: { source: statement.charge.provider, ...statement.who, asOf, refund },
+      };
     }
     default: {
       const { kind: event, userId } = statement;
@@ -111,6 +121,7 @@ export function major({ currency }: Pick<Order, 'currency'>, amountMinor: number
 function shopifyRows(order: Order, asOfMs: number): object[] {
   const now = orderAt(order, asOfMs);
   const firstRow = {
+    ...(order.longId && { Id: order.longId }),
     'Financial Status': financialStatus(now),
     Currency: order.currency,
     Total: major(order, now.totalMinor),
@@ -135,6 +146,7 @@ function shopifyRows(order: Order, asOfMs: number): object[] {
 function shopifyOrder(order: Order, asOfMs: number): object {
   const now = orderAt(order, asOfMs);
   return {
+    id: order.longId,
     name: `#${order.number}`,
     email: order.email,
     created_at: iso(order.placedAtMs),

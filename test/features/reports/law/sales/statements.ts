@@ -7,10 +7,12 @@ import {
   DAY_MS,
   END_MS,
   type History,
+  isOfStripe,
   isPaidByStranger,
   type Order,
   refundsOf,
   returnsOf,
+  type Shop,
   START_MS,
   type Transfer,
 } from './history.js';
@@ -19,10 +21,20 @@ const EXPORT_TIMES_MS = [START_MS + 15 * DAY_MS, START_MS + 27 * DAY_MS, END_MS]
 
 export type Who = { readonly customerId: string } | { readonly email: string };
 
-export type Statement = { readonly order: Order; readonly asOfMs: number } & (
+export type Statement = {
+  readonly order: Order;
+  readonly asOfMs: number;
+  /** Set if the record leaves its shop's name out, or gives another. */
+  readonly shop?: Shop;
+} & (
   | { readonly kind: 'shop-row'; readonly email: string }
   | { readonly kind: 'shop-webhook' }
   | { readonly kind: 'append'; readonly customerId: string }
+  | {
+      readonly kind: 'appended-payment' | 'appended-refund';
+      readonly customerId: string;
+      readonly transfer: Transfer;
+    }
   | { readonly kind: 'provider-row' | 'charge-webhook' | 'dispute-webhook'; readonly charge: Charge }
   | {
       readonly kind: 'order-report';
@@ -65,11 +77,25 @@ export function linksOf({ buyers }: History): Link[] {
   );
 }
 
+/** A message or a report may use a guest's address as an id. Segments and SQL follow that only once the link is stored. */
+export function guestLinksOf({ buyers }: History, statements: readonly Statement[]): Link[] {
+  const ids = statements.map((one) =>
+    'userId' in one ? one.userId : 'who' in one && Object(one.who).customerId,
+  );
+  return buyers
+    .filter(({ accountId, emails }) => accountId === undefined && ids.includes(emails[0]))
+    .map(({ emails }) => ({ kind: 'identify', accountId: emails[0]!, email: emails[0]! }));
+}
+
 export function generateStatements({ orders }: History, random: Prng): Statement[] {
   return orders.flatMap((order) => {
     const namesake = orders.find((other) => other !== order && other.number === order.number);
     const ownNamesake = namesake?.buyer === order.buyer ? namesake : undefined;
-    const tracked = random.chance(0.6) ? trackedMessages(order, ownNamesake, random) : [];
+    // A message names no shop, so it fits both orders with one number and time.
+    const tracked =
+      namesake?.placedAtMs !== order.placedAtMs && random.chance(0.6)
+        ? trackedMessages(order, ownNamesake, random)
+        : [];
     const provided = order.charges.flatMap((charge) => providerStatements(order, charge, random));
     const shown = shopStatements(order, ownNamesake, random);
     const isPlaced = shown.length > 0 || tracked.some(({ kind }) => kind === 'Order Completed');
@@ -83,6 +109,9 @@ export function generateStatements({ orders }: History, random: Prng): Statement
           ? shopRow(order, END_MS, ownNamesake, random)
           : orderReport(order, END_MS, ownNamesake, random),
       );
+    // Two providers add up only to a total that some source has stated.
+    if (!order.charges.every(isOfStripe))
+      shown.push({ ...orderReport(order, END_MS, ownNamesake, random), hasSums: false });
     // One export shows an order under one address.
     const lastRows = shown.filter(({ kind, asOfMs }) => kind === 'shop-row' && asOfMs === END_MS);
     return [...shown.map((one) => (lastRows.includes(one) ? lastRows[0]! : one)), ...provided, ...tracked];
@@ -109,7 +138,7 @@ export function generateWebhooks(
     // Shopify names the charge only in its export.
     order.shop.vendor === 'shopify' && order.namesCharge && needsProof(order, orders),
   );
-  const ofProvider = order.charges.flatMap((charge) => {
+  const ofProvider = order.charges.filter(isOfStripe).flatMap((charge) => {
     const { refunds, dispute } = charge;
     const webhooks = [charge, ...refunds].map(
       ({ atMs }): Statement => ({ kind: 'charge-webhook', order, charge, asOfMs: atMs }),
@@ -155,7 +184,12 @@ function shopRow(order: Order, asOfMs: number, ownNamesake: Order | undefined, r
   return { kind: 'shop-row', order, asOfMs, email: isRenamed ? order.buyer.emails.at(-1)! : order.email };
 }
 
-function orderReport(order: Order, asOfMs: number, ownNamesake: Order | undefined, random: Prng): Statement {
+function orderReport(
+  order: Order,
+  asOfMs: number,
+  ownNamesake: Order | undefined,
+  random: Prng,
+): Statement & { kind: 'order-report' } {
   const { shop, buyer, email } = order;
   // If one of two shops has no name, a second source may mean either order with this number.
   const sources = ownNamesake && !(shop.name && ownNamesake.shop.name) ? [shop.vendor] : [shop.vendor, 'erp'];
@@ -181,11 +215,11 @@ function whoIs({ accountId, emails }: Buyer, email: string, random: Prng): Who {
 
 function providerStatements(order: Order, charge: Charge, random: Prng): Statement[] {
   const who = () => whoIs(order.buyer, charge.email, random);
-  const exports = EXPORT_TIMES_MS.filter((asOfMs) => asOfMs >= charge.atMs);
+  const exports = EXPORT_TIMES_MS.filter((asOfMs) => asOfMs >= charge.atMs && isOfStripe(charge));
   const returns = returnsOf(charge);
   const payments = [
     ...some(exports, random).map((asOfMs): Statement => ({ kind: 'provider-row', order, asOfMs, charge })),
-    ...some([charge, ...returns], random).map(
+    ...(isOfStripe(charge) ? some([charge, ...returns], random) : [charge, ...returns]).map(
       ({ atMs }): Statement => ({
         kind: 'payment-report',
         order,
@@ -217,13 +251,13 @@ function providerStatements(order: Order, charge: Charge, random: Prng): Stateme
 
 function trackedMessages(order: Order, ownNamesake: Order | undefined, random: Prng): Statement[] {
   const { buyer, email, versions, placedAtMs, cancelledAtMs } = order;
-  // A message names no shop. So only its customer says which of a person's two orders with one number it changes.
   const sender = () => ({
     order,
     userId: ownNamesake ? email : random.pick([email, buyer.accountId ?? email]),
   });
   const messages: Statement[] = [{ kind: 'Order Completed', ...sender(), asOfMs: placedAtMs }];
-  if (ownNamesake?.email === email) return messages;
+  // A message names no shop, so only a checkout says which of a person's two orders with one number it is about.
+  if (ownNamesake) return messages;
   for (const { atMs } of versions.slice(1))
     messages.push({ kind: 'Order Updated', ...sender(), asOfMs: atMs });
   for (const refund of refundsOf(order))
