@@ -250,8 +250,8 @@ export function isInEffect(segment: Definition | undefined, condition: string): 
 function modelFingerprintOf(model: Model, followsCode: boolean): string {
   const outline = outlineOf(model).map((one) => (followsCode ? one : { ...one, codeFingerprint: undefined }));
   // While nodes of the previous release run, each change of a leader would otherwise build the segments again.
-  const foldsVersion = followsCode ? BUILT_IN_FOLDS_VERSION : 2;
-  return fingerprintOf(MERGE_VERSION, foldingFingerprint(outline), true, foldsVersion);
+  const [mergeVersion, foldsVersion] = followsCode ? [MERGE_VERSION, BUILT_IN_FOLDS_VERSION] : [2, 2];
+  return fingerprintOf(mergeVersion, foldingFingerprint(outline), true, foldsVersion);
 }
 
 function checkName(name: string): void {
