@@ -20,6 +20,8 @@ export const FEATURE_LEVELS = {
   recordedModel: 13,
   /** A consent that is restated after a link keeps its date, and has its time for the person in `mergedAtMs`. */
   consentOrder: 13,
+  /** The built-in indexes of the state are built again, now that a time in the future counts as of its recording. */
+  countedTimes: 13,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

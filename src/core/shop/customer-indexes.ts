@@ -1,6 +1,7 @@
 import { firstTextField } from '../../lib/json/first-text-field.js';
 import { MomentError, momentText, parseMoment } from '../../lib/time/moment.js';
 import { RingfoldError } from '../errors.js';
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import { LIMITS } from '../limits.js';
 import { defineBuiltInIndex, withKeyRows } from '../model/define-index.js';
 import {
@@ -76,8 +77,7 @@ const lastOrderIndex = defineBuiltInIndex({
   events: ['order-placed', 'order-voided', 'order-reported'],
 });
 
-/** The built-in index `name`. It is exported so that the search can tell it from a custom index of the same name. */
-export const nameIndex: Index = {
+const nameIndex: Index = {
   ...defineBuiltInIndex({
     name: 'name',
     version: 1,
@@ -91,20 +91,30 @@ export const nameIndex: Index = {
   readsListedEventsOnly: true,
 };
 
+/** Tells the built-in index `name` from a custom index of the same name. */
+export function isNameIndex({ select }: Index): boolean {
+  return select === selectNames;
+}
+
+/** Before level 13, a time in the future could leave another value in the state, and so another key in the index. */
+function builtAgain(index: Index): Index[] {
+  return [index, { ...index, version: index.version + 1, fromLevel: FEATURE_LEVELS.countedTimes }];
+}
+
 /** The built-in indexes. When an index's keys change, add a new version with a `fromLevel` beside it. */
 export const customerIndexes: readonly Index[] = [
-  { ...emailIndex, select: selectEmails, isEager: true, readsListedEventsOnly: true },
-  { ...phoneIndex, select: selectPhones, isEager: true, readsListedEventsOnly: true },
-  {
+  ...builtAgain({ ...emailIndex, select: selectEmails, isEager: true, readsListedEventsOnly: true }),
+  ...builtAgain({ ...phoneIndex, select: selectPhones, isEager: true, readsListedEventsOnly: true }),
+  ...builtAgain({
     ...tagIndex,
     select: selectTags,
     shownKey: tagOf,
     countedKey: withoutSpelling,
     readsListedEventsOnly: true,
-  },
+  }),
   { ...withKeyRows(orderIndex), isEager: true },
-  { ...lastOrderIndex, select: selectTimes },
-  nameIndex,
+  ...builtAgain({ ...lastOrderIndex, select: selectTimes }),
+  ...builtAgain(nameIndex),
   { ...withKeyRows(paymentIndex), isEager: true },
 ];
 

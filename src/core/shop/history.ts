@@ -7,7 +7,7 @@ import type { CallContext } from '../customer-store.js';
 
 /**
  * Vendors retry a webhook for up to three days, so younger facts may only be late.
- * @limit shop Age of a reported or tracked fact. An older one is [history](segments.md#loading-history).
+ * @limit shop Age of a reported or tracked fact. An older one is history, and causes backfills.
  */
 const NEWS_AGE_MS_MAX = 7 * 86_400_000;
 

@@ -5,7 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Index, KeySelection } from '../../core/model/view-types.js';
-import { nameIndex } from '../../core/shop/customer-indexes.js';
+import { isNameIndex } from '../../core/shop/customer-indexes.js';
 import { isPhoneSearch, otherPhoneSpellings } from './phone-spellings.js';
 import { beginsWith, numbersIn, spellingsFor, wordingsOf } from './search.js';
 import { hasWords } from './search-names.js';
@@ -66,14 +66,14 @@ export async function listMatches(
     }
     customers.push(...page.matches);
     // A range without matches means that the index has normalized the text away. Only names can match further on.
-    if (page.nextPageToken !== '' && (page.matches.length > 0 || index === nameIndex))
+    if (page.nextPageToken !== '' && (page.matches.length > 0 || isNameIndex(index)))
       return { customers, nextPageToken: `${at}.${page.nextPageToken}` };
   }
   return { customers, nextPageToken: '' };
 }
 
 function lookupsFor(index: Index, text: string): Lookup[] {
-  if (index === nameIndex)
+  if (isNameIndex(index))
     return wordingsOf(text).map((words, at, all) => ({
       // Every matching name has a key for every word, and the longest word is likely the rarest.
       keys: { prefix: words.reduce((longest, word) => (word.length > longest.length ? word : longest)) },

@@ -3,7 +3,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { foldedTag, normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Index, Key, KeySelection } from '../../core/model/view-types.js';
-import { nameIndex } from '../../core/shop/customer-indexes.js';
+import { isNameIndex } from '../../core/shop/customer-indexes.js';
 import { nameWords, otherNameWords } from '../../core/shop/name-keys.js';
 import type { SearchMatch, SearchResult } from '../../core/shop/person-directory.js';
 import { failureOf } from '../../ports/call-failure.js';
@@ -77,7 +77,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
   const bare = trimmed(text) || text;
   const texts = [...new Set([text, bare])];
   const keys = [...texts, ...numbersIn(bare)];
-  const wordings = indexes.includes(nameIndex) ? wordingsOf(bare) : [];
+  const wordings = indexes.some(isNameIndex) ? wordingsOf(bare) : [];
   const outcomes = await Promise.allSettled([
     ...texts.flatMap((customerId) => model.aggregates.map(({ type }) => byId(customerId, type))),
     ...keys.flatMap((equals) => indexes.map((index) => byKey(index, { equals }))),
@@ -89,7 +89,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
     ),
     ...indexes.flatMap((index) =>
       spellingsFor(index, bare).map((prefix) =>
-        byKey(index, { prefix }, (key) => index === nameIndex || beginsWith(String(key), prefix)),
+        byKey(index, { prefix }, (key) => isNameIndex(index) || beginsWith(String(key), prefix)),
       ),
     ),
     ...wordings.filter((words) => words.length > 1).map(byWords),
@@ -119,7 +119,7 @@ export async function search(parts: CallerParts, text: string, context: CallCont
  * `a-10` for `A-10`, and `1001` for `#1001`.
  */
 export function spellingsFor(index: Index, text: string): string[] {
-  if (index === nameIndex) return wordingsOf(text).map((words) => words.join(' '));
+  if (isNameIndex(index)) return wordingsOf(text).map((words) => words.join(' '));
   if (index.name !== 'order') return [text];
   const cases = [text, text.toUpperCase(), text.toLowerCase()];
   const withOtherSign = cases.map((id) => (/^#./.test(id) ? id.slice(1) : `#${id}`));

@@ -41,6 +41,19 @@ it('indexes of the built-in customer have a new version when its state has one',
   // When the fingerprint differs, raise the versions in customer-indexes.ts, and put both here.
   expect(
     builtInModel.indexes.map(({ name, version }) => `${name} ${version - BUILT_IN_STATE_VERSIONS_FROM}`),
-  ).toEqual(['email 3', 'phone 2', 'tag 3', 'order 3', 'last-order 2', 'name 1', 'payment 2']);
+  ).toEqual([
+    'email 3',
+    'email 4',
+    'phone 2',
+    'phone 3',
+    'tag 3',
+    'tag 4',
+    'order 3',
+    'last-order 2',
+    'last-order 3',
+    'name 1',
+    'name 2',
+    'payment 2',
+  ]);
   for (const { fingerprint } of builtInModel.indexes) expect(fingerprint).toMatch(/^(key rows )?92255814$/);
 });

@@ -82,8 +82,8 @@ it('activity is combined without any event, and continued once the customers tak
 
 it("another customer's event decides whether an event without a time gives the last data", async () => {
   const { add, state, clock } = await openPerson('activity');
-  await add('ana', { ...page('/future'), occurredAtMs: clock.nowMs() + 2e6 }, page('/now'));
-  await add('ben', { ...anEvent('other', {}), occurredAtMs: clock.nowMs() + 1e6 });
+  await add('ana', { ...page('/future'), occurredAtMs: clock.nowMs() + 2e5 }, page('/now'));
+  await add('ben', { ...anEvent('other', {}), occurredAtMs: clock.nowMs() + 1e5 });
   expect((await state()).types.page.lastData).toEqual({ path: '/future' });
 });
 

@@ -40,7 +40,7 @@ it('a store with an earlier version of an index builds the new one unasked', asy
         .filter(([{ isEager }]) => !isEager)
         .map(([{ name, version }, share]) => [name, version % 1000, share]),
     )
-    .toEqual([['tag', 3, 1]]);
+    .toEqual([['tag', 4, 1]]);
   expect(await find(node, 'vip')).toEqual(['noel']);
   await node.close();
 
