@@ -110,7 +110,7 @@ export class OwnAddresses {
 
   /**
    * Adds an address to a profile that has none, or one of `replaced`. It has no date, so any statement takes precedence.
-   * An import without `--identify` finds the customer by it, and a mailing list needs it. Returns whether it was added.
+   * An import finds the customer by it, and a mailing list needs it. Returns whether it was added.
    */
   async complete(
     customerId: string,

@@ -17,10 +17,10 @@ const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;
 
 describe('an amount', () => {
-  it('is read as any locale groups it, but never across two lines', () => {
+  it('is read as any locale groups it, but never across two lines', async () => {
     const locale = fc.constantFrom('fr', 'sv', 'de-CH', 'en-IN');
     const number = fc.nat(10 ** 9);
-    fc.assert(
+    await fc.assert(
       fc.property(locale, number, number, (name, one, other) => {
         const written = (value: number) => value.toLocaleString(name).replaceAll(',', ' ');
         expect(Number(parseDecimal(written(one), 2, 'point'))).toBe(one);
