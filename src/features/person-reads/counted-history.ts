@@ -16,7 +16,7 @@ import {
   withOrderAt,
   withStatedTimes,
 } from '../../core/shop/order-times.js';
-import { movedConsents } from '../../core/shop/profile/consent-order.js';
+import { type MovedTimes, movedConsents } from '../../core/shop/profile/consent-order.js';
 import { NOTE_EVENT, type SaleEvent } from '../../core/shop/sales/report.js';
 import { type SalesView, viewsOf } from '../../core/shop/sales/sales-view.js';
 import { utf8Bytes } from '../../lib/binary/bytes.js';
@@ -54,7 +54,7 @@ export class CountedEvents {
   readonly #skipped = new ByEvent<true>();
   readonly #voided = new ByEvent<true>();
   readonly #adjustments = new ByEvent<Adjustment[]>();
-  readonly #mergedAtMs = new ByEvent<number>();
+  readonly #moved = new ByEvent<MovedTimes>();
   #hasVoids = false;
   /** An event for the fold that states the times of the person's orders. It follows the stored event at its place. */
   readonly #timeRepair = new ByEvent<RecordedEvent>();
@@ -80,7 +80,7 @@ export class CountedEvents {
     }
     for (const event of uncountedEvents(outlines, mergeContext)) this.#skipped.set(event, true);
     const consents = outlines.filter(({ type }) => CONSENT_EVENTS.includes(type));
-    for (const [event, atMs] of movedConsents(consents)) this.#mergedAtMs.set(event, atMs);
+    for (const [event, times] of movedConsents(consents)) this.#moved.set(event, times);
     if (this.#hasVoids && hasBuiltInFields(aggregate)) yield* this.#repairOrderTimes();
   }
 
@@ -94,8 +94,8 @@ export class CountedEvents {
   }
 
   #adjusted(stored: RecordedEvent): RecordedEvent[] {
-    const occurredAtMs = this.#mergedAtMs.get(stored);
-    if (occurredAtMs !== undefined) return [{ ...stored, occurredAtMs }];
+    const times = this.#moved.get(stored);
+    if (times !== undefined) return [{ ...stored, ...times }];
     const events = this.#skipped.get(stored) ? [] : [stored];
     for (const adjustment of this.#adjustments.get(stored) ?? []) events.push({ ...stored, ...adjustment });
     return events;

@@ -77,15 +77,19 @@ function isMailed(person: readonly Profile[]): boolean {
   const streams = person.map(({ events }, at) =>
     events.map(
       (event) =>
-        ({ metadata: {}, ...event, customerId: `${at}`, isTimeGiven: true }) as FoldedEvent & ProfileEvent,
+        ({
+          metadata: {},
+          ...event,
+          recordedAtMs: 1000,
+          customerId: `${at}`,
+          isTimeGiven: true,
+        }) as FoldedEvent & ProfileEvent,
     ),
   );
   const moved = new Map(movedConsents(streams.flat()));
   const order = mergedOrder(streams.map((events) => events.map(({ occurredAtMs }) => occurredAtMs)));
   const merged = [...order].map((at) => streams[at]!.shift()!);
-  const { news } = fold(
-    merged.map((one) => ({ ...one, occurredAtMs: moved.get(one) ?? one.occurredAtMs })),
-  ).consents;
+  const { news } = fold(merged.map((one) => ({ ...one, ...moved.get(one) }))).consents;
   return news !== undefined && news.withdrawnAtMs === undefined;
 }
 

@@ -39,6 +39,16 @@ it('a link and an unlink leave a withdrawal at its date', async () => {
   expect(await ofPerson('o2')).toEqual({ givenAtMs: month(4).getTime() });
 });
 
+it("a repeated consent overrides a linked customer's withdrawal that has just arrived", async () => {
+  const { client, agree, optOut, ofPerson } = await openPair();
+  await agree('o1', month(1));
+  await optOut({ customerId: 'o2' }, new Date());
+  await client.link('o1', 'o2');
+  const at = new Date(Date.now() + 1);
+  await agree('o1', at);
+  expect(await ofPerson('o2')).toEqual({ givenAtMs: at.getTime() });
+});
+
 it('a link and an unlink leave a consent at its date', async () => {
   const { shop, client, agree, optOut, run, states } = await openPair();
   await agree('o1', month(1));

@@ -5,6 +5,7 @@
  *
  * The time applies whenever the customer's own consent has the event's value. `$profile` has a copy for the writers.
  */
+import { countedAtMs, mayFollow } from '../../event-time.js';
 import type { FoldedEvent } from '../../model/aggregate.js';
 import { isOutdated } from '../../model/is-outdated.js';
 import { fieldOf } from '../../model/json-value.js';
@@ -25,24 +26,51 @@ export function mergedTimes(consent: ConsentValue, mergedAtMs: number): StatedTi
   return { [keyOf(consent)]: [0, mergedAtMs] };
 }
 
+export type MovedTimes = Pick<FoldedEvent, 'occurredAtMs' | 'recordedAtMs'>;
+
 /**
  * Returns the events that count at their `mergedAtMs`, because another customer's event would otherwise override them.
+ * The withdrawals that such a consent overrides count as recorded then, or the fold would take it for a fast clock's.
  * @param events a person's consents and withdrawals, with each stream in its own order
  */
-export function movedConsents<Event extends FoldedEvent>(events: readonly Event[]): [Event, number][] {
+export function movedConsents<Event extends FoldedEvent>(events: readonly Event[]): [Event, MovedTimes][] {
   if (events.every(({ metadata }) => metadata.mergedAtMs === undefined)) return [];
-  const timeOf = ({ metadata: { mergedAtMs }, occurredAtMs }: Event) =>
-    Number.isSafeInteger(mergedAtMs) ? Math.max(mergedAtMs as number, occurredAtMs) : occurredAtMs;
   return [...Map.groupBy(events, ({ data }) => fieldOf(data, 'purpose')).values()].flatMap((ofPurpose) => {
     const standing = [...Map.groupBy(ofPurpose, ({ customerId }) => customerId).values()].map((own) => {
-      const last = own.reduce((known, one) => (isOutdated(one, known.occurredAtMs) ? known : one));
-      const restated = own.filter((one) => one.type === last.type && timeOf(one) > one.occurredAtMs);
-      return restated.reduce((latest, one) => (timeOf(one) > timeOf(latest) ? one : latest), last);
+      const last = own.reduce((known, one) => (replaces(one, known) ? one : known));
+      const restated = own.filter((one) => one.type === last.type && mergedMs(one) > ownMs(one));
+      return restated.reduce((latest, one) => (mergedMs(one) > mergedMs(latest) ? one : latest), last);
     });
     const hasRival = (event: Event) =>
-      standing.some((other) => other.type !== event.type && timeOf(other) >= event.occurredAtMs);
-    return standing
-      .filter((event) => timeOf(event) > event.occurredAtMs && hasRival(event))
-      .map((event): [Event, number] => [event, timeOf(event)]);
+      standing.some((other) => other.type !== event.type && mergedMs(other) >= ownMs(event));
+    const moved = standing.filter((event) => mergedMs(event) > ownMs(event) && hasRival(event));
+    return ofPurpose.flatMap((event): [Event, MovedTimes][] => {
+      const rivals = isGiven(event)
+        ? []
+        : moved.filter((one) => isGiven(one) && one.customerId !== event.customerId);
+      if (rivals.length === 0 && !moved.includes(event)) return [];
+      const occurredAtMs = moved.includes(event) ? mergedMs(event) : event.occurredAtMs;
+      return [[event, { occurredAtMs, recordedAtMs: Math.max(event.recordedAtMs, ...rivals.map(mergedMs)) }]];
+    });
   });
+}
+
+function isGiven({ type }: FoldedEvent): boolean {
+  return type === 'consent-given';
+}
+
+function ownMs(event: FoldedEvent): number {
+  return isGiven(event) ? countedAtMs(event) : event.occurredAtMs;
+}
+
+function mergedMs(event: FoldedEvent): number {
+  const { mergedAtMs } = event.metadata;
+  return Math.max(ownMs(event), Number.isSafeInteger(mergedAtMs) ? (mergedAtMs as number) : ownMs(event));
+}
+
+/** Whether the fold of one customer's stream takes the event in place of the known one. */
+function replaces(event: FoldedEvent, known: FoldedEvent): boolean {
+  const isTooClose =
+    isGiven(known) && !isGiven(event) && mayFollow(event.occurredAtMs, ownMs(known), event.recordedAtMs);
+  return isTooClose || !isOutdated(event, ownMs(known));
 }
