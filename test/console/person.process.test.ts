@@ -421,7 +421,8 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await page.getByRole('dialog').getByText('has other customers').waitFor();
     await page.reload();
     await client.append('twin', onDay(1, 'registered', { email: 'di-2@example.com' }));
-    await submit(page, 'Erase', { confirm: 'di' });
+    await button(page, 'Erase').click();
+    await page.keyboard.type('di\n');
     await page
       .getByRole('dialog')
       .getByText(/"twin".*tick the box/)

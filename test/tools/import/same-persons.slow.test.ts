@@ -180,7 +180,7 @@ describe.each([[[]], [['--identify']]])('an import with the options %j', (words)
     const [email, lines] = [trial(address('ria')), [ORDERS, order(3, 'ria', 'Ria Sato', '')].map(trial)];
     await imported(lines, ...words);
     await files.client.append(trial('till-~'), { type: 'email-changed', data: { email } });
-    await files.client.persons.remove((await files.client.person({ email }))!);
+    await files.client.persons.remove((await files.client.person({ email }))!, { alone: true });
     expect(await files.import(lines, ...words)).toMatchObject({ exitCode: 1, events: 0 });
   });
 
