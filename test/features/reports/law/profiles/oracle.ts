@@ -31,7 +31,7 @@ export function rightProfileOf(statements: readonly Statement[]): RightProfile {
   };
 }
 
-/** A yes must follow every no. If a row has no date for it, the row's own list must have said no in between. */
+/** A yes must follow every no. If it has no date of its own, its source must have said no in between. */
 function consentsOf(statements: readonly Statement[]): string[] {
   const answers = statements.flatMap((from) =>
     from.answers.map((one) => ({ ...one, from, timeMs: one.atMs ?? from.asOfMs })),
@@ -39,15 +39,15 @@ function consentsOf(statements: readonly Statement[]): string[] {
   const numberOf = ({ entrance, resident }: Statement) =>
     entrance === 'account-list' ? undefined : resident.number;
   const isSameSource = (one: Statement, other: Statement) =>
-    isRow(other) &&
-    (one.entrance === 'account-list') === (other.entrance === 'account-list') &&
-    (numberOf(one) === undefined || numberOf(other) === undefined || numberOf(one) === numberOf(other));
+    !isRow(one)
+      ? one.source === other.source
+      : isRow(other) &&
+        (one.entrance === 'account-list') === (other.entrance === 'account-list') &&
+        (numberOf(one) === undefined || numberOf(other) === undefined || numberOf(one) === numberOf(other));
   const counting = answers.filter((yes) => {
     const noes = answers.filter(({ isGiven, purpose }) => !isGiven && purpose === yes.purpose);
     const isNewSince = (timeMs: number) =>
-      yes.atMs !== undefined ||
-      !isRow(yes.from) ||
-      noes.some((no) => no.timeMs >= timeMs && isSameSource(yes.from, no.from));
+      yes.atMs !== undefined || noes.some((no) => no.timeMs >= timeMs && isSameSource(yes.from, no.from));
     return yes.isGiven && noes.every(({ timeMs }) => timeMs < yes.timeMs && isNewSince(timeMs));
   });
   return [...new Set(counting.map(({ purpose }) => purpose))].sort();

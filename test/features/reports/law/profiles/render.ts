@@ -39,7 +39,7 @@ export function render(statement: Statement, random: Prng): Input {
     case 'identify':
       return identifyMessage(statement, random);
     case 'report':
-      return report(statement, random);
+      return report(statement);
   }
 }
 
@@ -140,7 +140,7 @@ function identifyMessage({ resident, who, asOfMs, contact, traits }: Statement, 
   return { kind: 'message', route: 'identify', message };
 }
 
-function report({ who, asOfMs, contact, traits, answers }: Statement, random: Prng): Input {
+function report({ who, asOfMs, contact, traits, answers, source }: Statement): Input {
   const consents = answers.map(({ purpose, isGiven, atMs }) => [
     purpose,
     atMs === undefined ? isGiven : { given: isGiven, at: new Date(atMs) },
@@ -148,6 +148,6 @@ function report({ who, asOfMs, contact, traits, answers }: Statement, random: Pr
   const profile = { ...contact, traits: Object(traits), consents: Object.fromEntries(consents) };
   return {
     kind: 'report',
-    report: { source: random.pick(['crm', 'mailer']), ...who, asOf: new Date(asOfMs), profile },
+    report: { source: source!, ...who, asOf: new Date(asOfMs), profile },
   };
 }

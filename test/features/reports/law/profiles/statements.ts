@@ -53,6 +53,8 @@ export interface Statement {
   readonly contact: Contact;
   readonly traits: Readonly<Record<string, unknown>>;
   readonly answers: readonly Answer[];
+  /** A report's source. */
+  readonly source?: string;
   readonly tags?: Tags;
   readonly stripe?: StripeRecord;
 }
@@ -181,6 +183,7 @@ function generateStatement(
   };
   return {
     ...occasion,
+    ...(entrance === 'report' && { source: random.pick(['crm', 'mailer']) }),
     // The topic of a creation shows that it is the first record of its second.
     ...(isWebhook && random.chance(0.3) && { asOfMs: asOfMs - 1 }),
     ...(isRow(occasion) && (!isWebhook || random.chance(0.5)) && { tags }),
