@@ -166,7 +166,9 @@ function checkMailingList(
       ({ who, contact }, isGiven) =>
         !isGiven || (own !== undefined && (contact.email ?? who.email)?.toLowerCase() === own),
     );
-    compare('an address in the mailing list', false, hasAddress);
+    // With several addresses, the order of arrival decides which customer has the consent, and which the address shown.
+    const addresses = new Set(statements.flatMap(({ resident }) => resident.emails));
+    if (addresses.size === 1) compare('an address in the mailing list', false, hasAddress);
     return;
   }
   compare('the listed address', email, own ?? email);

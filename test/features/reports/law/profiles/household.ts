@@ -33,8 +33,9 @@ export function generateHousehold(index: number, random: Prng): Household {
     const hasAccount = (hasLinkedPair && at === 0) || random.chance(0.6);
     // A guard refuses to add a second Shopify account to a person, so a linked pair has at most one.
     const hasNumber = !(hasLinkedPair && at === 0) && random.chance(0.4);
-    // Only a customer number shows that two addresses are one guest's.
-    const emailCount = random.pick(hasAccount ? [0, 1, 1, 1, 2, 2, 2, 2] : hasNumber ? [1, 2] : [1]);
+    // Only a customer number shows that two addresses are one guest's. A link names a guest by its only address.
+    const mayMove = hasNumber && !(hasLinkedPair && at === 1);
+    const emailCount = random.pick(hasAccount ? [0, 1, 1, 1, 2, 2, 2, 2] : mayMove ? [1, 2] : [1]);
     return {
       mark,
       accountId: hasAccount ? `${mark}account` : undefined,

@@ -9,6 +9,7 @@ import {
   generateStripeHistory,
   generateTagChanges,
   type Statement,
+  usesFormerAddress,
 } from './statements.js';
 
 export const PROFILES: Law<ProfileTrial> = { trialOf, defineSegments, check };
@@ -18,11 +19,14 @@ function trialOf(index: number): ProfileTrial {
   const household = generateHousehold(index, random);
   const { residents, persons, sharedPhone } = household;
   const statements = residents.flatMap((resident) => {
-    const own = generateStatements(resident, random);
+    const all = generateStatements(resident, random);
+    const usable = all.filter((one) => !usesFormerAddress(one, all));
+    const own = usable.length > 0 ? usable : all.slice(0, 1);
     return [...own, ...generateTagChanges(resident, own, random)];
   });
   // The updates of two customers of Stripe in one second have no order, so a household has at most one.
-  if (random.chance(0.5)) statements.push(...generateStripeHistory(random.pick(residents), random));
+  const ofStripe = random.chance(0.5) ? generateStripeHistory(random.pick(residents), random) : [];
+  if (!ofStripe.some((one) => usesFormerAddress(one, statements))) statements.push(...ofStripe);
   const inputs = [
     ...statements.map((statement) => render(statement, random)),
     ...residents.flatMap((resident) => linksOf(resident, statements, random)),

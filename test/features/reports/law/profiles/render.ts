@@ -43,9 +43,9 @@ export function render(statement: Statement, random: Prng): Input {
   }
 }
 
-/** A row with only a phone number. Whoever gets it, it is too old to change anything that the law covers. */
+/** A row with only a phone number. Whoever gets it, it changes nothing that the law covers. */
 export function rowOfCaller(phone: string): FilePart {
-  const records = [{ Email: '', Phone: phone, 'Accepts Email Marketing': 'no' }];
+  const records = [{ Email: '', Phone: phone, 'Accepts Email Marketing': '' }];
   return { kind: 'file', vendor: 'till', format: 'csv', options: ['--as-of', iso(BEFORE_ALL_MS)], records };
 }
 

@@ -63,6 +63,19 @@ export function isRow({ entrance }: Pick<Statement, 'entrance'>): boolean {
   return ROWS.some((row) => row === entrance);
 }
 
+/** Such a record is taken for that of the address's next owner. The laws of law/people cover that. */
+export function usesFormerAddress(one: Statement, all: readonly Statement[]): boolean {
+  const { resident, who, asOfMs } = one;
+  const isNamed = resident.accountId === undefined ? isRow(one) : who.customerId !== undefined;
+  const statesAnother = ({ contact: { email } }: Statement) =>
+    email !== undefined && email.toLowerCase() !== who.email;
+  // A creation is dated a millisecond early.
+  return (
+    !isNamed &&
+    all.some((other) => other.resident === resident && other.asOfMs <= asOfMs + 1 && statesAnother(other))
+  );
+}
+
 /** Each of the resident's email addresses is stated at least once. */
 export function generateStatements(resident: Resident, random: Prng): Statement[] {
   const { accountId, emails } = resident;
