@@ -54,7 +54,7 @@ export async function checkLoneRemoval(
       `nothing was removed, because ${JSON.stringify(customerId)} is linked to customers that would keep their data: ` +
         `${leftOut.map((id) => JSON.stringify(id)).join(', ')}. Add --person to remove them too, or --alone to keep them`,
     );
-  // An import without --identify uses the address as the id.
+  // An id may be an email address.
   const canReturn = customers.some((one) => one.identifiers.length > 0 || one.customerId.includes('@'));
   if (canReturn)
     await notes.prose(

@@ -1,5 +1,5 @@
 import type { CustomerState, Profile } from '../../../src/core/shop/customer-state.js';
-import { contactIn } from '../../../src/features/identity/person-contact.js';
+import { contactIn } from '../../../src/core/shop/person-contact.js';
 import {
   ApiError,
   ask,

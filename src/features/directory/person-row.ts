@@ -3,11 +3,11 @@ import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import type { Person } from '../../core/shop/people.js';
+import { contactIn } from '../../core/shop/person-contact.js';
 import type { ListedPerson } from '../../core/shop/person-directory.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { Reading } from '../base/reading/reading.js';
-import { contactIn } from '../identity/person-contact.js';
 import { netSalesInState } from './net-sales.js';
 
 /**

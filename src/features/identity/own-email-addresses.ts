@@ -10,6 +10,7 @@ import { customerEvents } from '../../core/shop/customer-events.js';
 import { DELETED_EMAIL, hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { isJunkEmail } from '../../core/shop/email-address.js';
+import { RETRACTED_ADDRESS } from '../../core/shop/person-contact.js';
 import { RESTATED } from '../../core/shop/profile/change.js';
 import { EMAIL_FIELD } from '../../core/shop/profile/earlier-addresses.js';
 import { storedFact } from '../../core/shop/profile/facts.js';
@@ -22,7 +23,6 @@ import { type CustomerParts, currentCustomer } from '../base/read-built-in-custo
 import type { ReservedStreams } from '../base/reserved-streams.js';
 import { type CustomerIdentity, lostAddresses } from './customer-identities.js';
 import { EMAIL, isAddressId } from './identifiers.js';
-import { RETRACTED_ADDRESS } from './person-contact.js';
 
 interface Services extends CustomerParts {
   readonly streams: ReservedStreams;

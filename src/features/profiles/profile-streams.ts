@@ -1,6 +1,5 @@
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
-import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { asCounted } from '../../core/event-time.js';
 import type { Model } from '../../core/model/model.js';
 import { writingModel } from '../../core/model/rollout.js';
@@ -18,6 +17,7 @@ import { PROFILE_TYPES, WITHDRAWN } from '../../core/shop/profile/lists/list-his
 import { overriddenFacts, overriddenTimes } from '../../core/shop/profile/restate.js';
 import { hasTagEvents, TAG_EVENTS, type TaggedProfile } from '../../core/shop/profile/tags.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
+import { unlessModelFailure } from '../base/model-failures.js';
 import type { Snapshot, StreamChange, Updates, Wanted } from '../base/optimistic-updates.js';
 import { currentCustomer } from '../base/read-built-in-customer.js';
 import type { Reading } from '../base/reading/reading.js';
@@ -25,11 +25,6 @@ import { type FeatureCalls, LINEARIZABLE } from '../base/reserved-streams.js';
 import { statedTimes } from '../identity/stated-times.js';
 import { canRestate } from './apply-intake-stages.js';
 
-/**
- * These errors skip one customer. A model that fails on that customer must not block links, or writes to other
- * customers.
- */
-const MODEL_FAILURES: readonly ErrorCode[] = ['FOLD_FAILED', 'INVALID_EVENT', 'UNKNOWN_EVENT'];
 const OPTIONAL_EVENTS = ['traits-changed', 'registration-corrected'];
 
 export interface ReadProfile extends StoredProfile {
@@ -209,8 +204,4 @@ export async function idsWithProfile(
 
 function jsonOf(value: object): Uint8Array {
   return utf8Bytes(JSON.stringify(value));
-}
-
-export function unlessModelFailure(thrown: unknown): undefined {
-  if (!MODEL_FAILURES.includes(RingfoldError.from(thrown).code)) throw thrown;
 }

@@ -4,6 +4,7 @@
  * call sees both writes. A call that fails leaves a mark, and the cluster repeats it:
  * docs/internals/decisions/0072-the-cluster-finishes-a-sale.md.
  */
+
 import type { CallContext, WriteRequest } from '../../core/customer-store.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
@@ -19,13 +20,14 @@ import { restatements } from '../../core/shop/profile/restate.js';
 import { mayShareTags, restatedTags } from '../../core/shop/profile/tags.js';
 import { latestWithdrawals, type Withdrawal } from '../../core/shop/suppression.js';
 import type { Clock } from '../../ports/clock.js';
+import { unlessModelFailure } from '../base/model-failures.js';
 import type { Snapshot } from '../base/optimistic-updates.js';
 import type { Reading } from '../base/reading/reading.js';
 import { InnerContext } from '../base/reserved-streams.js';
 import type { Marks, TaskOf } from '../identity/sale-marks.js';
 import { canRestate } from './apply-intake-stages.js';
 import type { BoundProfile, InheritedOptOuts } from './inherited-opt-outs.js';
-import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
+import type { ProfileStreams, ReadProfile } from './profile-streams.js';
 
 /**
  * Time that a call waits for the comparison of a consent with other sources and linked customers. Past this limit, the

@@ -2,6 +2,7 @@
  * Extends the redaction of a profile value to the copies that Ringfold itself has made. An `identify` message is stored
  * in both `activity` and `customer`, and a value may have been appended again after a link.
  */
+
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { CallContext, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -13,6 +14,7 @@ import { metadataOf } from '../../core/model/stored-json.js';
 import { eventPath, REDACTED, type RedactRequest, type RedactResult } from '../../core/redaction.js';
 import { untilDecided } from '../../core/retry-budget.js';
 import { CONTACT_FIELDS } from '../../core/shop/customer-profile.js';
+import { RETRACTED_ADDRESS } from '../../core/shop/person-contact.js';
 import { isContactKind } from '../../core/shop/possibly-related-customers.js';
 import { BILLED_ON_FIELD, isBillingName, RETRACTED_NAME } from '../../core/shop/profile/billing-names.js';
 import { timesOf } from '../../core/shop/profile/change.js';
@@ -32,6 +34,7 @@ import { TRACKING_SOURCE } from '../../core/shop/write-keys.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes, utf8Text } from '../../lib/binary/bytes.js';
 import { spliceJson } from '../../lib/json/splice-json.js';
 import type { Clock } from '../../ports/clock.js';
+import { unlessModelFailure } from '../base/model-failures.js';
 import type { Updates } from '../base/optimistic-updates.js';
 import {
   ANY,
@@ -41,11 +44,10 @@ import {
   STREAM_EXISTS,
 } from '../base/reserved-streams.js';
 import { isSameIdentifier, normalized } from '../identity/identifiers.js';
-import { RETRACTED_ADDRESS } from '../identity/person-contact.js';
 import type { IdentityServices } from '../identity/services.js';
 import { statedTimes } from '../identity/stated-times.js';
 import { releaseRedacted } from '../removal/release-redacted.js';
-import { type ProfileStreams, type ReadProfile, unlessModelFailure } from './profile-streams.js';
+import type { ProfileStreams, ReadProfile } from './profile-streams.js';
 
 interface RedactionParts {
   readonly streams: ReservedStreams;

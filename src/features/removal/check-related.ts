@@ -8,13 +8,13 @@ import {
   doubtfulCustomers,
   knownIdsOf,
 } from '../../core/shop/possibly-related-customers.js';
+import { unlessModelFailure } from '../base/model-failures.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
 import { isJunk, normalized } from '../identity/identifiers.js';
 import { profileIdentifiers } from '../identity/profile-identifiers.js';
 import type { IdentityServices } from '../identity/services.js';
 import { customerIdOf, readPerson } from '../person-reads/person-reading.js';
 import { profileSearch, relatedCustomers } from '../person-reads/related-customers.js';
-import { unlessModelFailure } from '../profiles/profile-streams.js';
 
 /** Customers that a refusal names. It counts the others. */
 const NAMED_CUSTOMERS_MAX = 10;

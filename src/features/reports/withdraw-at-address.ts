@@ -2,6 +2,7 @@
  * What an opt-out means for the other customers with its email address or phone number. One by address reaches them all,
  * and one by id only warns of them: docs/internals/decisions/0096-opt-outs-stay-with-the-address.md.
  */
+
 import type { CallContext } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { handoverAfter, takenAtMs } from '../../core/shop/address-periods.js';
@@ -14,11 +15,11 @@ import { OTHER_CUSTOMERS_TEXT } from '../../core/shop/reports.js';
 import { mapInBatches } from '../../lib/async/batches.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { isUnreachable, searchProfiles } from '../base/find-customers-by-index.js';
+import { unlessModelFailure } from '../base/model-failures.js';
 import { currentCustomer } from '../base/read-built-in-customer.js';
 import { addressHistories } from '../identity/address-history.js';
 import { isJunk, normalized } from '../identity/identifiers.js';
 import type { WriteCheck } from '../profiles/checked-writes.js';
-import { unlessModelFailure } from '../profiles/profile-streams.js';
 import { type FieldWarning, fieldWarning } from '../profiles/warnings.js';
 import type { SalesParts } from './dependencies.js';
 import type { SaleWarning } from './warnings.js';

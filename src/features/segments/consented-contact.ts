@@ -12,6 +12,7 @@ import { isJsonObject, valueAt } from '../../core/model/json-value.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { hasDeletedEmail } from '../../core/shop/customer-profile.js';
 import type { CustomerKind, Identifier, Link } from '../../core/shop/people.js';
+import { type Contact, contactIn } from '../../core/shop/person-contact.js';
 import { mergedAtMsOf } from '../../core/shop/profile/consent-order.js';
 import type { StatedTimes } from '../../core/shop/profile/facts.js';
 import { hasOnlyContact, hasStandIn, isProvisional } from '../../core/shop/provisional-link-evidence.js';
@@ -19,7 +20,6 @@ import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Reading } from '../base/reading/reading.js';
 import { isAddressId } from '../identity/identifiers.js';
 import { isByBrowser } from '../identity/link-evidence.js';
-import { type Contact, contactIn } from '../identity/person-contact.js';
 import { type LeafPredicate, leavesOf, type Predicate } from './predicate.js';
 
 interface LinkedCustomer {

@@ -1,5 +1,6 @@
 import type { CallOptions, Client, RecordedEvent } from '../../client/types.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
+import { contactIn } from '../../core/shop/person-contact.js';
 import { ENTERING_TYPES, type Selection } from './event-selection.js';
 import { type Contact, eventMessage, type Message } from './messages.js';
 
@@ -38,7 +39,11 @@ async function contactOf(client: Client, customerId: string, options: CallOption
   const customers = person?.customers ?? [];
   // A model can replace the built-in customer with one that is not merged, or has no profile.
   const state = person?.state ?? customers.find((one) => one.customerId === customerId)?.state;
-  const { name, email, phone, traits } = state?.profile ?? {};
   const customerIds = customers.map((one) => one.customerId);
-  return { personId: person?.id ?? customerId, customerIds, name, email, phone, traits };
+  return {
+    personId: person?.id ?? customerId,
+    customerIds,
+    ...contactIn(state, customers),
+    traits: state?.profile?.traits,
+  };
 }

@@ -1,6 +1,6 @@
 /** A person's one name, email address and phone number. The console's page and all lists take them from here. */
-import { valueAt } from '../../core/model/json-value.js';
-import { spellsAddress } from '../../core/shop/email-address.js';
+import { valueAt } from '../model/json-value.js';
+import { spellsAddress } from './email-address.js';
 
 /** Replaces a contact that was taken out of a profile. The event must stay valid, so it has the form of an address. */
 export const RETRACTED_ADDRESS = 'unknown@redacted.invalid';
