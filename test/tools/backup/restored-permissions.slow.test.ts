@@ -83,6 +83,33 @@ describe('no permission comes back', () => {
     expect(await typesOf(target, 'old-2')).toEqual(['registered', GIVEN.type]);
   });
 
+  it('from a list, if an earlier withdrawal has ended the undated consent of a customer who was linked since', async () => {
+    const report = (customerId: string, asOf: Date, given: boolean) =>
+      source.client.report({
+        source: customerId,
+        customerId,
+        asOf,
+        profile: { consents: { [PURPOSE]: given } },
+      });
+    await report('shop', new Date(), true);
+    await aMomentBetween();
+    const first = await source.backUp(repository);
+    await report('mailer', LONG_AGO, false);
+    await source.client.link('shop', 'mailer');
+    const target = await restored(first, '--removals', await source.list());
+    expect(await target.consenting('shop')).toEqual([]);
+  });
+
+  it('for a consent that is dated ahead, and the customer can agree again', async () => {
+    await source.client.append('ana', { ...GIVEN, occurredAt: new Date('2125-01-01') });
+    const first = await source.backUp(repository);
+    await source.client.append('ana', WITHDRAWN);
+    const target = await restored(first, '--removals', await source.list());
+    expect(await target.consenting('ana')).toEqual([]);
+    await target.client.append('ana', { ...GIVEN, occurredAt: new Date() });
+    expect(await target.consenting('ana')).toEqual(['ana']);
+  });
+
   it('from a list of removals that is older than the newest backup', async () => {
     const file = await source.list();
     const { first, expectRevoked } = await revokeAfterBackup(source, repository);

@@ -64,8 +64,12 @@ function ownMs(event: FoldedEvent): number {
 }
 
 function mergedMs(event: FoldedEvent): number {
-  const { mergedAtMs } = event.metadata;
-  return Math.max(ownMs(event), Number.isSafeInteger(mergedAtMs) ? (mergedAtMs as number) : ownMs(event));
+  return withMergedTime(ownMs(event), event.metadata);
+}
+
+/** Returns the time at which an event of this time counts among linked customers. */
+export function withMergedTime(atMs: number, { mergedAtMs }: FoldedEvent['metadata']): number {
+  return Number.isSafeInteger(mergedAtMs) ? Math.max(atMs, mergedAtMs as number) : atMs;
 }
 
 /** Whether the fold of one customer's stream takes the event in place of the known one. */

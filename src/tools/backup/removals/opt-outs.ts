@@ -7,8 +7,11 @@ import { z } from 'zod';
 import { decodeCommit } from '../../../codec/rows.js';
 import { CUSTOMER } from '../../../core/access/caller.js';
 import type { RecordedEvent, StoredEvent } from '../../../core/customer-store.js';
+import { countedAtMs } from '../../../core/event-time.js';
+import { metadataOf } from '../../../core/model/stored-json.js';
 import { type Redaction, redactionsAt } from '../../../core/redaction.js';
 import { CUSTOMER_STATE_LIMITS } from '../../../core/shop/customer-state.js';
+import { withMergedTime } from '../../../core/shop/profile/consent-order.js';
 import { GIVEN, WITHDRAWN } from '../../../core/shop/profile/lists/list-history.js';
 import { asBuffer, hexText, parseJsonBytes } from '../../../lib/binary/bytes.js';
 import { type BackupRow, streamOf } from '../../../partition/backup/backup-rows.js';
@@ -48,10 +51,11 @@ export function optOutsOfHistory(events: readonly RecordedEvent[]): OptOut[] | u
 function optOutsOfEvents(events: readonly DatedEvent[]): OptOut[] | undefined {
   const found = events.flatMap((event) => {
     const purpose = isPlainWithdrawal(event) ? purposeOf(event) : undefined;
-    const { occurredAtMs: atMs, recordedAtMs, revision, appendId } = event;
-    return purpose === undefined
-      ? []
-      : { purpose, atMs, recordedAtMs, revision, appendId: hexText(appendId) };
+    if (purpose === undefined) return [];
+    const { occurredAtMs, recordedAtMs, revision, appendId } = event;
+    // A restore may lose the link, and the consent that this withdrawal has ended must still lose against it.
+    const atMs = withMergedTime(occurredAtMs, metadataOf(event));
+    return { purpose, atMs, recordedAtMs, revision, appendId: hexText(appendId) };
   });
   return found.length === 0 ? undefined : joinOptOuts([], found);
 }
@@ -107,10 +111,10 @@ export class OptOutCheck {
     for (const event of events) {
       const purpose = event.type === GIVEN ? purposeOf(event) : undefined;
       if (purpose === undefined || !this.#wanted.some((one) => one.purpose === purpose)) continue;
-      const { datedMs = event.occurredAtMs, givenMs = Number.NEGATIVE_INFINITY } =
+      const { datedMs = countedAtMs(event), givenMs = Number.NEGATIVE_INFINITY } =
         this.#consents.get(purpose) ?? {};
       this.#consents.set(purpose, {
-        datedMs: Math.max(datedMs, event.occurredAtMs),
+        datedMs: Math.max(datedMs, countedAtMs(event)),
         givenMs: Math.max(givenMs, Math.min(event.occurredAtMs, event.recordedAtMs)),
       });
     }
@@ -123,7 +127,7 @@ export class OptOutCheck {
       const stored = this.#stored?.find((one) => one.purpose === purpose);
       if (stored !== undefined && stored.atMs >= atMs && stored.recordedAtMs >= recordedAtMs) return [];
       const { datedMs = atMs, givenMs = atMs } = this.#consents.get(purpose) ?? {};
-      // A fast clock may have dated the consent in the future, and a fold ignores a withdrawal with an earlier date.
+      // A fast clock may have dated the consent a little ahead, and a fold ignores a withdrawal with an earlier date.
       return givenMs > atMs ? [] : { ...wanted, atMs: Math.max(atMs, datedMs) };
     });
   }
