@@ -50,7 +50,8 @@ describe.for([1, 3])('on %i nodes', (nodes) => {
 
     const mapping = join(await temporaryDirectory(), 'opt-outs.json');
     await writeFile(mapping, JSON.stringify(MAPPING));
-    const stdin = `Email,At\ncleo@example.com,${new Date(Date.now() - 60_000).toISOString()}\n`;
+    // The twin has agreed since this opt-out, so no receiver may act on it.
+    const stdin = `Email,At\ntwin@example.com,2023-01-01T00:00:00Z\ncleo@example.com,${new Date(Date.now() - 60_000).toISOString()}\n`;
     expect(
       await runAt(process, ['import', '-', '--mapping', mapping, '--identify'], { stdin }),
     ).toMatchObject({
@@ -72,6 +73,7 @@ describe.for([1, 3])('on %i nodes', (nodes) => {
     await expect
       .poll(() => client.consumers.list())
       .toMatchObject([{ appendsBehind: 0 }, { appendsBehind: 0 }]);
+    expect(events(/withdrawn/)).toHaveLength(2);
     // The twins have become one member, so their address has not left.
     await expect.poll(() => list(/left/)).toEqual(['backfill-left cleo@example.com', 'left eva@example.com']);
   });
