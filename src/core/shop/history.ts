@@ -4,6 +4,8 @@
  * (docs/reference/segments.md#loading-history).
  */
 import type { CallContext } from '../customer-store.js';
+import type { ProfileEvent } from './profile/change.js';
+import type { ProfileStatement } from './profile/decide.js';
 
 /**
  * Vendors retry a webhook for up to three days, so younger facts may only be late.
@@ -22,4 +24,26 @@ export function markedIfHistory<Request extends { isImported?: boolean }>(
 /** @param atMs undefined for a fact of the present */
 export function isOldFact(atMs: number | undefined, nowMs: number, { isHistory }: CallContext): boolean {
   return isHistory === undefined && atMs !== undefined && nowMs - atMs > NEWS_AGE_MS_MAX;
+}
+
+/**
+ * A sync repeats old consents beside new values, so only a consent that is stored now makes its write history. The
+ * write stays news if it also stores a recent registration or consent, which the statement itself has dated.
+ */
+export function bringsOldConsent(
+  events: readonly ProfileEvent[],
+  { registeredAtMs, consents }: ProfileStatement,
+  nowMs: number,
+  context: CallContext,
+): boolean {
+  const isOld = ({ occurredAtMs }: ProfileEvent) => isOldFact(occurredAtMs, nowMs, context);
+  const isDated = ({ type, occurredAtMs }: ProfileEvent) =>
+    type === 'registered'
+      ? occurredAtMs === registeredAtMs
+      : type === 'consent-given' &&
+        consents.some(({ isGiven, atMs, basis }) => isGiven && basis !== 'undated' && atMs === occurredAtMs);
+  return (
+    events.some((event) => event.type === 'consent-given' && isOld(event)) &&
+    !events.some((event) => isDated(event) && !isOld(event))
+  );
 }

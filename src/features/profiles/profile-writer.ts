@@ -19,7 +19,7 @@ import type { CallContext, StreamEvents, WriteRequest } from '../../core/custome
 import { RingfoldError } from '../../core/errors.js';
 import type { BoundedPart } from '../../core/shop/customer-state.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
-import { isOldFact } from '../../core/shop/history.js';
+import { bringsOldConsent } from '../../core/shop/history.js';
 import type { Identifier } from '../../core/shop/people.js';
 import { type ConsentDoubt, consentDoubts } from '../../core/shop/profile/consent-doubts.js';
 import {
@@ -37,7 +37,7 @@ import {
 import { compareFacts, type StoredProfile, storedFact } from '../../core/shop/profile/facts.js';
 import type { StatedProfile } from '../../core/shop/profile/fields.js';
 import { GROWING_PARTS, maybeRestoredTraits, overfullParts } from '../../core/shop/profile/full-state.js';
-import { GIVEN, PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
+import { PROFILE_TYPES } from '../../core/shop/profile/lists/list-history.js';
 import {
   hasEmptyPart,
   hasMissingPart,
@@ -265,11 +265,7 @@ export class ProfileWriter {
       const profile = { ...this.#decide(request, inputs), inputs };
       if (request.isDryRun) return { ...NO_CHANGE, profile };
       const streams = [...(message ? [message.activity] : []), ...this.streams.streamsOf(profile, metadata)];
-      // A sync repeats old consents beside new values, so only a consent that is stored now makes its write history.
-      const isOld = profile.events.some(
-        ({ type, occurredAtMs }) =>
-          type === GIVEN && isOldFact(occurredAtMs, this.#parts.clock.nowMs(), context),
-      );
+      const isOld = bringsOldConsent(profile.events, request.statement, this.#parts.clock.nowMs(), context);
       const { appendId } = message ?? {};
       return { profile, streams, appendId, notRemovedAfter, isImported: isImported || isOld };
     };

@@ -101,6 +101,20 @@ it('takes an old consent for history, and a new refund or trait beside an old fa
   expect(news.map(({ type }) => type)).toEqual(['order-reported', 'payment-refunded', 'traits-changed']);
 });
 
+it('takes a sign-up or a dated consent for news, although its report also brings an old consent', async () => {
+  const consents = { 'email-marketing': { given: true, at: daysAgo(730) } };
+  const profiles = {
+    'signs-up': { consents, registeredAt: daysAgo(0) },
+    agrees: { consents: { ...consents, sms: { given: true, at: daysAgo(0) } } },
+    synced: { consents: { ...consents, sms: true, letter: false }, name: 'Syd' },
+  };
+  for (const [id, profile] of Object.entries(profiles)) {
+    await report(id, { profile });
+    const events = await connected.shop.events(id);
+    expect([id, events.every(({ imported }) => imported)]).toEqual([id, id === 'synced']);
+  }
+});
+
 it('marks the orders, activity and links of a key for history', async () => {
   const { shop } = connected;
   const words = ['write-key', 'create', 'archive', '--history', '--control', shop.node.controlAddress];
