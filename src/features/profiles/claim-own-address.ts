@@ -9,6 +9,7 @@ import { addressIn, givenPurposes } from '../../core/shop/profile/address-opt-ou
 import { purposesOf } from '../../core/shop/profile/decide-consents.js';
 import { EMAIL_FIELD } from '../../core/shop/profile/earlier-addresses.js';
 import { storedFact } from '../../core/shop/profile/facts.js';
+import { REDACTED_EMAIL } from '../../core/shop/profile/redaction-marks.js';
 import { hasStandIn } from '../../core/shop/provisional-link-evidence.js';
 import { currentCustomer } from '../base/read-built-in-customer.js';
 import { EMAIL } from '../identity/identifiers.js';
@@ -35,6 +36,8 @@ export async function claimOwnAddress(
   const value = addressIn(profile, 'email');
   const hasWithdrawn = givenPurposes(profile).length < purposesOf([profile]).length;
   if (!hasWithdrawn || value === '' || isJunkEmail(value) || hasStandIn(profile.state)) return;
+  // All redacted profiles have this address, so it would link strangers.
+  if (value === REDACTED_EMAIL) return;
   const identity = await people.services.identities.read(customerId, context);
   if (!isKnown(identity) || claimedAddresses(identity).includes(value)) return;
   const request = {

@@ -105,3 +105,14 @@ it("counts a guest's order once if it is sent again after the redaction of the a
     expect(persons.reduce((sum, one) => sum + one!.state!.orders.placed, 0)).toBe(1);
   }
 });
+
+it('does not link two customers by the replacement of their addresses when they opt out', async () => {
+  const { client } = shop.shop;
+  const guest = await client.report({ source: 'shop', profile: { email: 'gil@example.com' } });
+  await client.report({ source: 'shop', customerId: 'hal', profile: { email: 'hal@example.com' } });
+  for (const id of [guest.customerId, 'hal']) {
+    await redactAll(id, 'email', REDACTED_EMAIL);
+    await client.append(id, { type: 'consent-withdrawn', data: { purpose: 'email-marketing' } });
+  }
+  expect((await shop.person('hal'))!.customers).toMatchObject([{ customerId: 'hal', identifiers: [] }]);
+});
