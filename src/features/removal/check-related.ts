@@ -10,7 +10,8 @@ import {
 } from '../../core/shop/possibly-related-customers.js';
 import { unlessModelFailure } from '../base/model-failures.js';
 import type { CustomerIdentity } from '../identity/customer-identities.js';
-import { isJunk, normalized } from '../identity/identifiers.js';
+import { EMAIL, isJunk, normalized } from '../identity/identifiers.js';
+import { isKnown } from '../identity/person-graph.js';
 import { profileIdentifiers } from '../identity/profile-identifiers.js';
 import type { IdentityServices } from '../identity/services.js';
 import { customerIdOf, readPerson } from '../person-reads/person-reading.js';
@@ -32,7 +33,9 @@ export async function checkRelated(
 ): Promise<DoubtfulCustomers> {
   const refusal = `the person of customer ${JSON.stringify(customerId)} was not removed, because`;
   const failure = `${refusal} the search for other customers with its data has failed`;
-  const found = await doubtfulCustomers(searchOf(services, person, context), person, undefined, (error) => {
+  const search = searchOf(services, person, context);
+  const customers = await withFormerAddresses(services, person, context);
+  const found = await doubtfulCustomers(search, customers, undefined, (error) => {
     const { code, message, details, retryAfterMs } = error;
     if (error.retryable) throw new RingfoldError(code, `${failure}: ${message}`, { details, retryAfterMs });
   });
@@ -49,6 +52,17 @@ export async function checkRelated(
   throw new RingfoldError('REVISION_CONFLICT', `${cause}, add --alone, or \`alone\` in a program`, {
     details: { reason: 'related-customers', leftOut: JSON.stringify(named) },
   });
+}
+
+/** An appended address is no identifier, so after a change only the customer's events have it. */
+async function withFormerAddresses(
+  { ownAddresses }: IdentityServices,
+  person: readonly CustomerIdentity[],
+  context: CallContext,
+) {
+  const addresses = await ownAddresses.everOf(person.filter(isKnown), context);
+  const own = Array.from(addresses, (value) => ({ kind: EMAIL, value }));
+  return person.map((one) => ({ ...one, identifiers: [...one.identifiers, ...own] }));
 }
 
 function searchOf(

@@ -59,6 +59,15 @@ it.for([
   expect(await (await removalOf(other))()).toMatchObject({ customerIds: [other] });
 });
 
+it('is refused while a guest has an address that was appended and then changed', async () => {
+  await register('ida', { email: 'ida@example.com' });
+  const guestId = await guestWith('ida@example.com');
+  await append('ida', onDay(2, 'email-changed', { email: 'ida.new@example.com' }));
+  await expect((await removalOf('ida'))()).rejects.toMatchObject({
+    details: { reason: 'related-customers', leftOut: JSON.stringify([guestId]) },
+  });
+});
+
 it('does not take the placeholders of two redactions for shared data', async () => {
   for (const id of ['kim', 'lou']) await register(id, { email: 'redacted@example.invalid', phone: '000' });
   expect(await (await removalOf('kim'))()).toMatchObject({ customerIds: ['kim'] });
