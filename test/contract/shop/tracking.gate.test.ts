@@ -223,7 +223,7 @@ describe('messages', () => {
       [page({ userId: 'undefined' }), 'no-identity'],
       [page({ userId: '$ringfold/write-keys' }), 'no-identity'],
       [ana({ timestamp: '1970-01-01T00:00:00Z' }), 'bad-time'],
-      [ana({ timestamp: '2099-01-01T00:00:00Z' }), 'bad-time'],
+      [ana({ timestamp: '1989-12-31T00:00:00Z' }), 'bad-time'],
       [ana({ timestamp: 'yesterday' }), 'bad-time'],
       [ana({ type: 'track', event: 'x'.repeat(129) }), 'refused-by-model'],
       [page({ userId: 'ana\ud83d' }), 'no-identity'],
