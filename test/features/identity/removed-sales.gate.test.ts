@@ -55,9 +55,9 @@ describe('an order that was paid under a work address', () => {
       expect(
         (await store.shop.client.persons.accessReport((await store.idOf({ email: ana }))!))?.html,
       ).not.toContain(payerId);
-      expect((await store.run('remove', '--person', `email=${ana}`, '--receipt', '--yes')).stdout).toContain(
-        payerId,
-      );
+      expect(
+        (await store.run('remove', '--person', `email=${ana}`, '--alone', '--receipt', '--yes')).stdout,
+      ).toContain(payerId);
       expect(await store.send(charge)).toEqual(['suppressed']);
       for (const options of [[], ['--identify']])
         expect((await store.import([charge], ...options)).output).toContain('removed-person');

@@ -8,7 +8,7 @@ import type { Condition } from '../../../src/core/shop/segments.js';
 import { countingScheduler } from '../../support/counting-scheduler.js';
 import { anyCall, openTestNode } from '../../support/open-node.js';
 import { peopleOf } from '../../support/people.js';
-import { DAY_MS, listsOf, movableClock, segmentsOf } from '../../support/segments.js';
+import { listsOf, movableClock, segmentsOf } from '../../support/segments.js';
 import { aGet, anAppend, anEvent, anOrder, eventsOf } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
 
@@ -16,8 +16,13 @@ const ADDRESS = 'jo@example.com';
 const BY_ID = { sort: 'id', descending: false, recount: true, partial: false, limit: 10 } as const;
 const agrees = anEvent('consent-given', { purpose: 'news' });
 
-async function openShop(model: Model, store = new MemoryStore(), clock = movableClock()) {
-  const node = await openTestNode({ model, clock, store, settings: { partitions: 1 } });
+async function openShop(
+  model: Model,
+  store = new MemoryStore(),
+  clock = movableClock(),
+  acceptChange: string[] = [],
+) {
+  const node = await openTestNode({ model, clock, store, settings: { partitions: 1, acceptChange } });
   onTestFinished(() => node.close());
   await node.start({ client: 'node:1', control: 'node:2' });
   const calls = () => node.store;
@@ -35,9 +40,9 @@ it('a linked person is closed only if both known customers are', async () => {
 
 it("an event without a time does not replace a linked customer's later value", async () => {
   const { clock, append, link, built, members, of } = await openShop(builtInModel);
-  const inDays = (days: number) => ({ occurredAtMs: clock.nowMs() + days * DAY_MS });
-  await append('ben', { ...anEvent('name-changed', { name: 'Ben' }), ...inDays(1) });
-  await append('ana', { ...anEvent('tagged', { tag: 'early' }), ...inDays(2) });
+  const inMinutes = (minutes: number) => ({ occurredAtMs: clock.nowMs() + minutes * 60_000 });
+  await append('ben', { ...anEvent('name-changed', { name: 'Ben' }), ...inMinutes(1) });
+  await append('ana', { ...anEvent('tagged', { tag: 'early' }), ...inMinutes(2) });
   await append('ana', anEvent('name-changed', { name: 'Ana' }));
   await link('ana', 'ben');
   await built('ben', { state: 'profile.name', eq: 'Ben' });
@@ -140,7 +145,7 @@ it('an event that a condition skips cannot fail it, and `segmentsOf` follows the
   const before = await openShop(createModel([earlier]), store);
   await before.append('ana', anEvent('order-placed', { cents: 1 }), anEvent('tagged', { tag: 'vip' }));
   await before.node.close();
-  const { node, built, members } = await openShop(builtInModel, store);
+  const { node, built, members } = await openShop(builtInModel, store, undefined, ['customer']);
   await expect(node.store.get(aGet('ana'), anyCall)).rejects.toMatchObject({ code: 'FOLD_FAILED' });
   const { count } = await built('vip', { state: 'tags', contains: 'vip' });
   const { names, staleSegments } = await node.store.getPersonSegments({ customerId: 'ana' }, anyCall);

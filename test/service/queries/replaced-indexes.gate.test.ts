@@ -20,7 +20,7 @@ const PAGE_DELAY_MS = 100;
 /** A build takes many times as long. */
 const CALL_MS_MAX = 1000;
 
-const inUse = builtInModel.indexes;
+const inUse = builtInModel.indexes.filter(({ fromLevel }) => fromLevel === undefined);
 const builtIn = (name: string) => inUse.find((index) => index.name === name)!;
 const oldVersions = ['email', 'order', 'payment'].map(builtIn);
 /** The new version of `email` ignores dots, so an answer shows which version gave it. */
