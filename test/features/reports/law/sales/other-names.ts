@@ -52,7 +52,9 @@ function trackedById(order: Order, own: readonly Statement[]): Statement[] {
 
 /** Some of the shop's records leave its name out. With a long id, some give another name. */
 function withOtherShopNames(order: Order, own: readonly Statement[], random: Prng): Statement[] {
-  const { shop, email } = order;
+  const { shop } = order;
+  // One export shows an order under one address.
+  const lastRow = own.find(({ kind, asOfMs }) => kind === 'shop-row' && asOfMs === END_MS);
   const hasLongId = shop.vendor === 'shopify' && random.chance(0.6);
   if (hasLongId) order.longId = LONG_ID_OFFSET + Number(order.number);
   const renamed = own.map((statement) => {
@@ -62,7 +64,9 @@ function withOtherShopNames(order: Order, own: readonly Statement[], random: Prn
     return { ...statement, shop: { ...shop, name } };
   });
   // Only a record with the id connects the two names.
-  return hasLongId ? [...renamed, { kind: 'shop-row', order, asOfMs: END_MS, email }] : renamed;
+  return hasLongId
+    ? [...renamed, lastRow ?? { kind: 'shop-row', order, asOfMs: END_MS, email: order.email }]
+    : renamed;
 }
 
 /** The application appends the order, all its money, or both. It knows of no dispute, and its money names no charge. */
@@ -78,7 +82,18 @@ function appended(order: Order, own: readonly Statement[], random: Prng): Statem
       transfer,
     }),
   );
-  return [...own, ...money, ...(random.chance(0.5) ? [placed] : [])];
+  const others = random.chance(0.5) ? own : reportsToAccount(order, own);
+  return [...others, ...money, ...(random.chance(0.5) ? [placed] : [])];
+}
+
+/** Keeps the sale in one stream, whose sums count as they are stored. Those of linked customers are computed anew. */
+function reportsToAccount(order: Order, own: readonly Statement[]): Statement[] {
+  const who = { customerId: order.buyer.accountId! };
+  const source = order.shop.vendor;
+  return [
+    ...own.flatMap((statement) => ('who' in statement ? { ...statement, who } : [])),
+    { kind: 'order-report', order, asOfMs: END_MS, source, who, hasTime: true, hasSums: true },
+  ];
 }
 
 /** Adds a record of the shop and the tracked checkout, if they are missing. */
