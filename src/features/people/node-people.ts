@@ -85,6 +85,20 @@ const EVENT_BYTES = 400;
 
 const AFTER_LINK = { mayGive: true, isOwnSettled: true, leavesMark: true };
 
+/** For a request that was made from stored data: whether that data is still there. A removal may have refused a write. */
+type IsStored = () => Promise<boolean>;
+
+const REMOVED_MEANWHILE: Identified = {
+  identified: {
+    status: 'suppressed',
+    customerId: '',
+    linked: [],
+    refusals: [],
+    removedAtMs: 0,
+    hasIdentities: true,
+  },
+};
+
 /** The calls about people. Any node can answer them, because they only use other calls. */
 export class NodePeople implements People {
   readonly services: IdentityServices;
@@ -146,18 +160,23 @@ export class NodePeople implements People {
     });
   }
 
-  async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
-    return (await this.admit(request, caller)).identified;
+  async identify(
+    request: IdentifyRequest,
+    caller: CallContext,
+    isStored?: IsStored,
+  ): Promise<IdentifyResult> {
+    return (await this.admit(request, caller, isStored)).identified;
   }
 
   /** As `identify`, for a caller that writes next. */
-  async admit(given: IdentifyRequest, caller: CallContext): Promise<Identified> {
+  async admit(given: IdentifyRequest, caller: CallContext, isStored?: IsStored): Promise<Identified> {
     const context = new InnerContext(caller);
     // An import has chosen its ids already.
     const request =
       hasUntrimmedId(given) && !given.isImported ? await withTrimmedId(this.services, given, context) : given;
-    let hasPassedOn = false;
+    let [hasPassedOn, attemptCount] = [false, 0];
     return await writeGuarded(context, async (guards) => {
+      if (attemptCount++ > 0 && (await isStored?.()) === false) return REMOVED_MEANWHILE;
       const early = await this.earlyReads.take(request, context);
       const { end, joinedIds } = await attemptIdentify(this.services, request, { guards, early }, context);
       const found = typeof end === 'string' ? undefined : end;

@@ -19,7 +19,11 @@ import type { IdentityServices } from '../identity/services.js';
 
 export interface Identifying {
   readonly services: IdentityServices;
-  identify(request: IdentifyRequest, context: CallContext): Promise<unknown>;
+  identify(
+    request: IdentifyRequest,
+    context: CallContext,
+    isStored: () => Promise<boolean>,
+  ): Promise<unknown>;
 }
 
 /** Does nothing unless the customer has a withdrawal, and an own address that is not its identifier. It is safe to repeat. */
@@ -29,10 +33,11 @@ export async function claimOwnAddress(
   context: CallContext,
 ): Promise<void> {
   const { readings, model } = people.services;
-  const profile = {
+  const read = async () => ({
     state: await currentCustomer({ calls: readings.calls, model }, customerId, context),
     times: {},
-  };
+  });
+  const profile = await read();
   const value = addressIn(profile, 'email');
   const hasWithdrawn = givenPurposes(profile).length < purposesOf([profile]).length;
   if (!hasWithdrawn || value === '' || isJunkEmail(value) || hasStandIn(profile.state)) return;
@@ -48,5 +53,5 @@ export async function claimOwnAddress(
     isPassive: true,
     isImported,
   };
-  await people.identify(request, context);
+  await people.identify(request, context, async () => addressIn(await read(), 'email') === value);
 }

@@ -346,6 +346,19 @@ it('an appended withdrawal warns that others have the address', async () => {
   expect(codesOf(result)).toEqual(['address-stays-listed']);
 });
 
+it('a withdrawal does not bring back the address of a customer who is removed meanwhile', async () => {
+  const { client, run } = await openShop(0);
+  for (let number = 0; number < 30; number++) {
+    const id = `u-${number}`;
+    await client.append(id, registered(`gone-${number}@example.com`));
+    const withdrawal = client.append(id, { type: 'consent-withdrawn', data: { purpose: NEWS } });
+    // The reads vary the step of the withdrawal's check that the removal meets.
+    for (let count = 0; count < number % 6; count++) await client.get(id);
+    await Promise.all([withdrawal, client.remove(id)]);
+  }
+  expect((await run('export')).stdout.match(/gone-\d+/g)).toBeNull();
+});
+
 describe("a rule that refuses withdrawals does not keep out an address's opt-out", () => {
   const locked = customer.extend({
     stateVersion: 1,
