@@ -23,7 +23,7 @@ const AMOUNTS = new Set([
 
 /** Marks a name whose numbers can reach, locate or identify a person, or that is itself an address or a number. */
 const PERSONAL_PART =
-  /phone|mobile|msisdn|whatsapp|addr|street|zipcode|postal|postcode|birth|passport|password|@|\d{5}/i;
+  /phone|telefo|mobil|msisdn|whatsapp|addr|street|zipcode|postal|postcode|birth|passport|password|@|\d{5}/i;
 /** These also occur inside harmless words, so they count only as whole words. */
 const PERSONAL_WORDS = new Set(
   `tel cell fax sms contact zip plz geo gps location coords coordinates lat latitude lng lon longitude ip

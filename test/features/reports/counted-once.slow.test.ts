@@ -247,6 +247,23 @@ describe.for(['first', 'last'])('an append that comes %s', (place) => {
     expect([instalments.paid, rest.paid]).toEqual([100, 100]);
   });
 
+  it("counts a refund once that two systems list, if the shop's later sum shows that", async () => {
+    const [asOf, later] = ['2024-10-02T10:00:00Z', '2024-10-03T10:00:00Z'];
+    const id = `ana-${++count}`;
+    await report(id, 'shop', { ...order(id, { paidMinor: 10_000, refundedMinor: 3000 }), asOf: later });
+    for (const source of ['stripe', 'books']) {
+      const refund = {
+        id: `${source}-${id}`,
+        orderId: id,
+        amountMinor: 3000,
+        currency: 'EUR',
+        refundedAt: asOf,
+      };
+      await report(id, source, { asOf, refund });
+    }
+    expect(await shop.sums(id)).toMatchObject({ paid: 100, refunded: 30 });
+  });
+
   it('gives the total up to which a reported and an imported provider add up', async () => {
     const sums = await sumsAfter(
       (id) => [whole('order-placed', id)],

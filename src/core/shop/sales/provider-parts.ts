@@ -26,7 +26,7 @@ export function sumsOfParts(
 ): Sums[] {
   const currency = values.find((value) => value.currency !== undefined)?.currency;
   const bySource = providersIn(ofSale);
-  if (bySource.length < 2 || currency === undefined) return [];
+  if (bySource.length < 2 || currency === undefined || hasShopTotal(kind, ofSale, bySource.flat())) return [];
   const totalMinor = values.reduce((sum, value) => sum + highestTotalMinor(value, currency), 0);
   const providers = bySource
     .map((charges) => {
@@ -50,6 +50,20 @@ export function sumsOfParts(
       return amountMinor > 0 ? sumsOf({ amountMinor, currency }) : [];
     });
   });
+}
+
+/** Whether the shop has stated a sum since the providers' last charge. It then knows if they list the same money. */
+function hasShopTotal(
+  kind: EntryKind,
+  ofSale: readonly LedgerEntry[],
+  charges: readonly LedgerEntry[],
+): boolean {
+  const isCovered = (statedAtMs: number) =>
+    charges.every((one) => one.kind !== kind || (one.atMs ?? one.asOfMs ?? Infinity) <= statedAtMs);
+  return ofSale.some(
+    (one) =>
+      one.kind === kind && one.scope === 'order' && isActive(one) && isCovered(one.asOfMs ?? -Infinity),
+  );
 }
 
 /** Returns the charges of each source that does not state the order. */
