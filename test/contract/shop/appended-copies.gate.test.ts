@@ -27,7 +27,11 @@ const WITHOUT_INDEX = createModel([
 async function openShop(model: Model = builtInModel) {
   const database = newDatabase();
   const open = async () => {
-    const opened = await openShopNode({ database, model, settings: { partitions: 1 } });
+    const opened = await openShopNode({
+      database,
+      model,
+      settings: { partitions: 1, acceptChange: ['customer'] },
+    });
     if (model !== WITHOUT_INDEX) await untilOrdersAreIndexed(opened);
     return opened;
   };
