@@ -297,6 +297,16 @@ describe.each([
       { paidMinor: 20, net: [45] },
     ],
     [
+      'the refund of a payment with and without its shop once',
+      [order(1), paidAt('provider', 'a', 20, 5), { ...payment('a', 20), shop: 'north' }, refund('r', 4, 'a')],
+      { refundedMinor: 5 },
+    ],
+    [
+      "a refund without a shop for its named payment's order",
+      [order(1), { ...payment('payment-1234', 20), shop: 'north' }, refund('r', 4, 'payment-1234')],
+      { net: [46] },
+    ],
+    [
       'a payment for no order with and without its shop once',
       [payment('a', 20, {}), { ...payment('a', 20, {}), shop: 'north' }],
       { paidMinor: 20 },

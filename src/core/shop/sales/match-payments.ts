@@ -86,8 +86,13 @@ function joinCharges(charges: readonly LedgerEntry[], orders: Orders, sets: Disj
   // Programs may reuse a reference for unrelated payments. So it joins ad hoc entries only if they lack an order id, or
   // if a provider's charge has it too.
   for (const [reference, same] of byReference(charges)) {
+    // A source may name its shop only in some reports of a payment and its refunds.
+    const named = same.filter(
+      (one) =>
+        one.shop !== undefined && (isUnique(reference) || same.some((other) => isSameButUnnamed(one, other))),
+    );
     const namedFor = (one: LedgerEntry) =>
-      (one.shop === undefined && same.find((other) => isSameButUnnamed(one, other))) || one;
+      (one.shop === undefined && named.find(({ source }) => source === one.source)) || one;
     const nameOf = (one: LedgerEntry) =>
       `${referenceName(namedFor(one), reference)}\0${isUnique(reference) ? '' : one.source}`;
     const [first = [], ...others] = Map.groupBy(same.filter(isCharge), nameOf).values();
