@@ -160,6 +160,28 @@ describe('an order under several shop names', () => {
   });
 });
 
+it("another source's copy is merged although an import has repeated its charge", async () => {
+  const order = newOrder();
+  const [customerId, orderId, chargeId] = [`debtor-${count}`, order.name, `ch_${count}`];
+  const common = { customerId, asOf: '2024-10-09T00:00:00Z' };
+  const money = { currency: 'EUR', amountMinor: 2500 };
+  await shop.client.report({
+    ...common,
+    source: 'erp',
+    order: { id: orderId, placedAt: PLACED_AT, currency: 'EUR', totalMinor: 2500 },
+  });
+  await shop.client.report({
+    ...common,
+    source: 'stripe',
+    payment: { id: chargeId, orderId, paidAt: PLACED_AT, ...money },
+  });
+  const file = table([stripePayment(order.email, chargeId, 25, { Description: `Order ${orderId}` })]);
+  await importFile(file, '--as-of', '2024-10-02T00:00:00Z');
+  await post('eu', order);
+  expect(await ordersOf(order.email)).toEqual([[2500, 2500, 2000]]);
+  expect(await shop.sums(customerId)).toMatchObject({ orders: 0, paid: 0 });
+});
+
 describe.for(['first', 'last'])('an append that comes %s', (place) => {
   const euros = (amount: number) => ({ amountMinor: 100 * amount, currency: 'EUR' });
   const money = (type: string, orderId: string | undefined, amount: number): NewEvent => ({

@@ -22,7 +22,7 @@ import {
   shareTotal,
 } from './order-identity.js';
 import { best } from './rank.js';
-import type { Line } from './report.js';
+import { type Line, NOTE_EVENT } from './report.js';
 import { impersonalMetadata } from './stored-report.js';
 
 /** One customer's order. */
@@ -121,7 +121,8 @@ function movesOf({ holding, records }: HeldOrder, kept: HeldOrder): Move[] {
   const order = sale.orders.find(({ entries }) => entries.includes(record))!;
   // A user may have undone the copy by hand. At the keeper, that would undo the order itself.
   const isByHand = (entry: LedgerEntry) =>
-    isManual(entry) || (entry.kind === 'cancellation' && entry.entrance === 'append');
+    (isManual(entry) && entry.line.type !== NOTE_EVENT) ||
+    (entry.kind === 'cancellation' && entry.entrance === 'append');
   const arrived = { ...record, customerId: kept.holding.customerId };
   const joined = orderOf(arrived, [
     ...kept.holding.entries.filter((one) => !isSameRecord(one, record)),
