@@ -39,7 +39,8 @@ export function generateHousehold(index: number, random: Prng): Household {
     return {
       mark,
       accountId: hasAccount ? `${mark}account` : undefined,
-      number: hasNumber ? numberOf(at) : undefined,
+      // As long as Shopify's. With a short number, another name and address are taken for a stranger's.
+      number: hasNumber ? `700000${numberOf(at)}` : undefined,
       firstName: hasNamesakes ? 'Kim' : firstName,
       emails: ['home', 'work'].slice(0, emailCount).map((box) => `${mark}${box}@example.com`),
       phones: [`+4940${numberOf(at)}`, sharedPhone ?? `+4989${numberOf(at)}`],

@@ -21,12 +21,22 @@ function trialOf(index: number): ProfileTrial {
   const statements = residents.flatMap((resident) => {
     const all = generateStatements(resident, random);
     const usable = all.filter((one) => !usesFormerAddress(one, all));
-    const own = usable.length > 0 ? usable : all.slice(0, 1);
+    // The first statement states an address, if the resident has one.
+    const own = usable.some(({ contact }) => contact.email !== undefined)
+      ? usable
+      : all.slice(0, resident.emails.length === 0 ? undefined : 1);
     return [...own, ...generateTagChanges(resident, own, random)];
   });
   // The updates of two customers of Stripe in one second have no order, so a household has at most one.
   const ofStripe = random.chance(0.5) ? generateStripeHistory(random.pick(residents), random) : [];
-  if (!ofStripe.some((one) => usesFormerAddress(one, statements))) statements.push(...ofStripe);
+  // Stripe's customer can be a second one of its resident. Without a number, a list's tags then go to either.
+  const splitsTags = ({ resident }: Statement) =>
+    resident.number === undefined &&
+    statements.some(
+      (one) => one.resident === resident && one.entrance !== 'account-list' && one.tags?.names.length,
+    );
+  if (!ofStripe.some((one) => usesFormerAddress(one, statements) || splitsTags(one)))
+    statements.push(...ofStripe);
   const inputs = [
     ...statements.map((statement) => render(statement, random)),
     ...residents.flatMap((resident) => linksOf(resident, statements, random)),
