@@ -266,6 +266,20 @@ describe.each([
       { paidMinor: 50, net: [35] },
     ],
     [
+      'a refund that the shop lacks, if it confirms the payments of both providers',
+      [
+        order(9, { paidMinor: 50, refundedMinor: 5 }),
+        paidAt('one', 'a', 25, 5),
+        paidAt('other', 'b', 25, 10),
+      ],
+      { net: [35] },
+    ],
+    [
+      "a deposit under two ids once, if the shop's later sum shows that",
+      [order(9, { paidMinor: 20, refundedMinor: 5 }), paidAt('one', 'a', 20, 5), paidAt('erp', 'b', 20, 5)],
+      { paidMinor: 20, net: [45] },
+    ],
+    [
       'two providers and a program that lists both payments',
       [
         order(1),

@@ -6,7 +6,7 @@
  * left out of their payments, and of their refunds, which may be listed twice too.
  */
 import { isProvider, isShop } from '../vendors.js';
-import { isActive, isCharge, type LedgerEntry } from './ledger-entry.js';
+import { isActive, isCharge, type LedgerEntry, statedBy } from './ledger-entry.js';
 import { placesOrder } from './match-orders.js';
 import type { OrderValue } from './order-value.js';
 import { STRIPE_ID, shares } from './payment-references.js';
@@ -26,7 +26,11 @@ export function sumsOfParts(
 ): Sums[] {
   const currency = values.find((value) => value.currency !== undefined)?.currency;
   const bySource = providersIn(ofSale);
-  if (bySource.length < 2 || currency === undefined || hasShopTotal(kind, ofSale, bySource.flat())) return [];
+  if (bySource.length < 2 || currency === undefined) return [];
+  // The shop's later sum overrules the providers, unless it confirms their payments. It may not know of a lost dispute.
+  const isOverruled = hasShopTotal(kind, ofSale, bySource.flat());
+  const shopSums = ofSale.filter((one) => one.kind === 'payment' && one.scope === 'order').map(statedBy);
+  const confirmedMinor = Math.max(0, ...shopSums.map((sums) => minorIn(sums, currency)));
   const totalMinor = values.reduce((sum, value) => sum + highestTotalMinor(value, currency), 0);
   const providers = bySource
     .map((charges) => {
@@ -34,8 +38,15 @@ export function sumsOfParts(
       const paidMinor = minorIn(providerSums(latestOfEach(payment), payment), currency);
       const refundedMinor = minorIn(providerSums(latestOfEach(refund), payment), currency);
       const minor = kind === 'payment' ? paidMinor : refundedMinor;
-      return { charges, minor, collectedMinor: Math.max(paidMinor, refundedMinor), name: charges[0]!.source };
+      return {
+        charges,
+        minor,
+        paidMinor,
+        collectedMinor: Math.max(paidMinor, refundedMinor),
+        name: charges[0]!.source,
+      };
     })
+    .filter(({ paidMinor }) => paidMinor > 0 || !isOverruled)
     .sort((one, other) => compareRanks([one.collectedMinor, one.name], [other.collectedMinor, other.name]))
     .slice(-PROVIDERS_MAX);
   return providers.flatMap((first) => {
@@ -46,6 +57,7 @@ export function sumsOfParts(
       charges.push(...next.charges);
       minor += next.minor;
       collectedMinor += next.collectedMinor;
+      if (isOverruled && collectedMinor > confirmedMinor) return [];
       const amountMinor = minor - Math.max(0, collectedMinor - totalMinor);
       return amountMinor > 0 ? sumsOf({ amountMinor, currency }) : [];
     });
