@@ -96,6 +96,7 @@ function shopifyCustomer({
   ]);
   return {
     id: resident.number,
+    ...(resident.number && { admin_graphql_api_id: `gid://shopify/Customer/${resident.number}` }),
     created_at: iso(BEFORE_ALL_MS),
     first_name: name?.split(' ')[0] ?? null,
     last_name: name?.split(' ')[1] ?? null,
