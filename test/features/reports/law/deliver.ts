@@ -110,9 +110,9 @@ export async function importFile(
   if (badLines.length === 0) for (const { trial } of file) trial.faults.push(`import failed: ${output}`);
   for (const line of badLines) {
     const named = file.filter(({ trial }) => trial.marks.some((mark) => line.includes(mark)));
-    // A provider's refund may equal a tracked one before the shop has supplied the proof. The import then refuses to guess.
+    // A provider's money may equal stored money before the shop has supplied the proof. The import then refuses to guess.
     const mayLackProof =
-      round < REPAIR_ROUND && named.length > 0 && /its refund .* from tracking .*--on-overlap/.test(line);
+      round < REPAIR_ROUND && named.length > 0 && / from (?:tracking|shopify) .*--on-overlap/.test(line);
     if (mayLackProof)
       for (const { trial, part } of named) trial.deliveries.push({ round: REPAIR_ROUND, input: part });
     else (named[0] ?? file[0]!).trial.faults.push(`import failed: ${line}`);
