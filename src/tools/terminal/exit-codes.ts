@@ -26,7 +26,7 @@ export const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   conflict: 'conflict with the stored events',
   unavailable: 'not available: no answer, too busy, or in use by another process',
   storage: 'a full disk, a damaged store or backup, or a store of another format',
-  degraded: 'the cluster has a problem or is not ready, or a scrub has left removed data',
+  degraded: 'the cluster has a problem or is not ready, or a scrub is incomplete',
   removed: 'the node was removed from its cluster (`start`)',
   differs: 'states differ, or the new model has warnings (`rehearse`)',
   denied: 'no valid token, or the account lacks the right',
