@@ -3,6 +3,8 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { buildsOf } from '../../src/cli/status/build-findings.js';
 import { type Client, connect } from '../../src/client/index.js';
 import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
+import { builtInModel } from '../../src/core/shop/built-in-model.js';
+import { idOf } from '../../src/partition/views/derive-step.js';
 import { OrderLoad } from '../engines/postgres/order-load.js';
 import { finalStreams, judge, judgeThrough } from '../support/judge-history.js';
 import { LocalCluster } from '../support/local-cluster.js';
@@ -127,8 +129,15 @@ async function rollNodes(args: readonly string[], refusal: string, postgresUrl?:
 
   await orders.check();
   await billing.check();
+  // The upgrade replaces the indexes that have a new version. Every other one stays.
+  const successors = builtInModel.indexes.filter(({ fromLevel }) => fromLevel !== undefined);
   const numbersAfter = await indexNumbers();
-  for (const [id, numbers] of numbersBefore) expect(numbersAfter.get(id)?.sort(), id).toEqual(numbers.sort());
+  for (const [id, numbers] of numbersBefore) {
+    const successor = successors.find(({ name }) => id.startsWith(`index/${name}/`));
+    if (successor !== undefined && !numbersAfter.has(id))
+      expect(numbersAfter.has(idOf(successor)), id).toBe(true);
+    else expect(numbersAfter.get(id)?.sort(), id).toEqual(numbers.sort());
+  }
   await load.stop();
   await reader.stop();
   const failures = load.failures.filter((failure) => !UNREPEATABLE.test(failure));
