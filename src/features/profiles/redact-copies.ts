@@ -27,6 +27,7 @@ import {
   storedFact,
 } from '../../core/shop/profile/facts.js';
 import { readTraits } from '../../core/shop/profile/fields.js';
+import { GIVEN, WITHDRAWN } from '../../core/shop/profile/lists/list-history.js';
 import { REDACTED_EMAIL } from '../../core/shop/profile/redaction-marks.js';
 import { type Redactable, redactionTimes } from '../../core/shop/profile/redaction-times.js';
 import { TAG_EVENTS } from '../../core/shop/profile/tags.js';
@@ -88,6 +89,7 @@ export async function redactWithCopies(
   if (utf8Text(request.replacement) === JSON.stringify(RETRACTED_NAME))
     return await parts.redactOne(request, caller);
   const context = new InnerContext(caller);
+  await checkKeepsMergedTime(parts, request, context);
   const replaced = await erasedBy(parts, request, context);
   const redacted = parts.profiles.keepsTimes ? replaced : [];
   const erased = redacted.filter((one) => one.kind !== 'tags');
@@ -119,6 +121,22 @@ export async function redactWithCopies(
   // If the redaction has removed a field, an earlier event supplies its value, and that one needs the later date too.
   await outdateStatements(parts, request.customerId, current, context);
   return result;
+}
+
+/** Without its `mergedAtMs`, a restated withdrawal would give a linked customer's consent back. @throws INVALID_ARGUMENT */
+async function checkKeepsMergedTime(
+  { profiles }: RedactionParts,
+  { customerId, aggregateType, revision, path: [part, field = 'mergedAtMs'] }: RedactRequest,
+  context: CallContext,
+): Promise<void> {
+  if (aggregateType !== CUSTOMER || part !== 'metadata' || field !== 'mergedAtMs') return;
+  const range = { fromRevision: revision, toRevision: revision };
+  const [event] = await profiles.eventsOf(customerId, [GIVEN, WITHDRAWN], context, range);
+  if (event?.metadata.mergedAtMs === undefined) return;
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    `the metadata of event ${revision} has nothing personal, and decides the person's consent. To erase it, remove the customer`,
+  );
 }
 
 /** Returns the linked customers whose identities had one of the values. */

@@ -66,3 +66,19 @@ it('a link and an unlink leave a consent at its date', async () => {
   await client.unlink('o1', 'o2');
   expect(await states()).toEqual(before);
 });
+
+it("a redaction cannot take away the time at which a withdrawal ends a linked customer's consent", async () => {
+  const { client, optOut, ofPerson } = await openPair();
+  await client.report({
+    source: 'app',
+    customerId: 'o1',
+    asOf: month(6),
+    profile: { consents: { [NEWS]: true } },
+  });
+  await optOut({ customerId: 'o2' }, month(3));
+  await client.link('o1', 'o2');
+  const { revision } = (await collect(client.read('o2'))).find(({ metadata }) => 'mergedAtMs' in metadata)!;
+  for (const path of ['metadata.mergedAtMs', 'metadata'])
+    await expect(client.redact('o2', revision, path, { with: {} })).rejects.toThrow('nothing personal');
+  expect(await ofPerson('o1')).toHaveProperty('withdrawnAtMs');
+});

@@ -10,7 +10,7 @@ import type { ProfileStatement, StatedConsent } from './decide.js';
  * No time zone explains more. A withdrawal that is further ahead counts as of its arrival, because a wrong year must not
  * bind an address for ever. A consent that is further ahead overrides no withdrawal.
  */
-const WRONG_ZONE_MS_MAX = 86_400_000;
+export const WRONG_ZONE_MS_MAX = 86_400_000;
 
 export function withCountedTimes(statement: ProfileStatement, nowMs: number): ProfileStatement {
   const { registeredAtMs } = statement;

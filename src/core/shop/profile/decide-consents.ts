@@ -5,6 +5,7 @@
  *
  * A listed yes that does not count for the person gets no event, so no reader sees it in force for a moment.
  */
+
 import { isAhead, mayFollow } from '../../event-time.js';
 import { CUSTOMER_STATE_LIMITS } from '../customer-state.js';
 import { eventsOf, type NewFact, type ProfileChange } from './change.js';
@@ -21,6 +22,7 @@ import {
   latestMs,
   originOf,
 } from './consent-answers.js';
+import { WRONG_ZONE_MS_MAX } from './counted-times.js';
 import type { ProfileDecision, ProfileStatement, StatedConsent } from './decide.js';
 import { pathOf, type StatedTimes, type StoredFact, type StoredProfile } from './facts.js';
 
@@ -94,8 +96,15 @@ function answerOf(
     earlier.filter((other) => isYes(other) !== consent.isGiven && !isAhead(other.atMs, receivedAtMs)),
   );
   const atMs = consent.atMs ?? (isDated ? asOfMs : Math.max(asOfMs, opposedAtMs + 1));
+  // A consent that is still dated ahead may have been sent before a recent opt-out too. Without a source, it overrides none.
+  const { aheadAtMs = Infinity } = consent;
+  const mayPrecedeOptOut =
+    aheadAtMs === null ||
+    earlier.some(
+      (one) => isWithdrawal(one) && one.atMs <= receivedAtMs && one.atMs >= aheadAtMs - WRONG_ZONE_MS_MAX,
+    );
   return {
-    ...originOf(consent.aheadAtMs === null ? undefined : consentSource),
+    ...originOf(mayPrecedeOptOut ? undefined : consentSource),
     kind: kindOf(consent),
     atMs: !consent.isGiven && mayFollow(atMs, opposedAtMs, receivedAtMs) ? opposedAtMs : atMs,
   };

@@ -85,7 +85,7 @@ function ofFastConsent(random: Prng): Pick<OptOutTrial, 'decisions' | 'isListed'
   // A sync repeats the record with its wrong date.
   const repeats = clock !== 'minutes' && entrance.startsWith('report') ? [consent] : [];
   return {
-    decisions: [...decisions, ...repeats.filter(() => decisions[1]!.entrance === 'append')],
+    decisions: [...decisions, ...repeats],
     isListed: false,
   };
 }
