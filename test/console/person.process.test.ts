@@ -245,7 +245,8 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
       traits: { ...long, '<b>': '<img src=x>', plan: 'pro' },
     });
 
-    const occurredAt = new Date(Date.now() + 3_600_000);
+    // A date is believed up to five minutes ahead.
+    const occurredAt = new Date(Date.now() + 290_000);
     await client.append('tia-2', { type: 'traits-changed', data: { traits: { tier: null } }, occurredAt });
     await client.link('tia', 'tia-2');
     await submit(page, 'Add trait', { Name: 'tier', Value: 'gold' });

@@ -289,7 +289,8 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
       { type: 'registered', data: { name: 'Al', email: 'al@example.com', phone: '030 111' } },
       { type: 'consent-given', data: { purpose: 'sms-marketing' } },
     ]);
-    await client.append('bo', { type: 'registered', data: { name: 'Bo', phone: '030 222' } });
+    const occurredAt = new Date('2024-01-01');
+    await client.append('bo', { type: 'registered', data: { name: 'Bo', phone: '030 222' }, occurredAt });
     await client.link('al', 'bo');
     await client.segments.define('texts', { consent: 'sms-marketing' });
     await expect.poll(() => client.segments.get('texts')).toMatchObject({ status: 'live', count: 1 });
@@ -314,7 +315,7 @@ describe.skipIf(BROWSER_PATH === undefined)('segments in the console', () => {
     await client.link('al', 'bo');
     await client.append('al', CONSENT);
     const page = await openConsole(browser, 'segments/mail', { url, width: NARROW });
-    await textsOf(page.locator('a.person strong')).toEqual(['Al', 'Al']);
+    await textsOf(page.locator('a.person strong')).toEqual(['Bo', 'Bo']);
     await expectToFit(page);
     await client.append('al', { ...CONSENT, type: 'consent-withdrawn' });
     await page.getByText('Nobody matches at the moment').waitFor();
