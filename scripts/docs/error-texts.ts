@@ -69,6 +69,13 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
     meaning: 'The customer already has an append with this id but different events.',
     remedy: 'Use a new id for new events. For an import, see [changed data](import.md#changed-data).',
   },
+  KEY_TAKEN: {
+    region: 'refused',
+    meaning:
+      'Another customer has a key that this write would add to the [unique index](models.md#unique-keys) `details.index`. Nothing was stored.',
+    remedy:
+      'Choose another value. Callers that may search the index also get `details.key`, as JSON, and `details.holder`.',
+  },
   REVISION_NOT_REACHED: {
     region: 'refused',
     meaning: 'The stream has not reached the requested revision. It ends at `details.actualRevision`.',

@@ -22,6 +22,7 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   MODEL_OUTDATED: 'restart the node with the newer model',
   UNAUTHENTICATED: 'set RINGFOLD_TOKEN to a token from `ringfold access grant`',
   PERMISSION_DENIED: 'an operator can give the right with `ringfold access grant`',
+  KEY_TAKEN: '',
   RULE_REFUSED: '',
   RULE_FAILED: 'correct `allow` or the failing fold; see docs/reference/intake.md',
   STAGE_FAILED: 'correct the event, or the stage in the model file',

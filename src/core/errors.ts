@@ -19,6 +19,7 @@ export const ERROR_CODES = {
   PERMISSION_DENIED: false,
   REVISION_CONFLICT: false,
   APPEND_ID_REUSED: false,
+  KEY_TAKEN: false,
   REVISION_NOT_REACHED: false,
   CUSTOMER_REMOVED: false,
   FOLD_FAILED: false,

@@ -22,6 +22,8 @@ export const FEATURE_LEVELS = {
   consentOrder: 13,
   /** The built-in indexes of the state are built again, now that a time in the future counts as of its recording. */
   countedTimes: 13,
+  /** A unique index refuses a taken key. Below this level it only reports duplicates. */
+  uniqueKeys: 13,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

@@ -21,6 +21,7 @@ export const STATUS_BY_CODE: Readonly<Record<ErrorCode, status>> = {
   // gRPC's guide recommends ABORTED for a failed test-and-set, after which the caller restarts its read-modify-write.
   REVISION_CONFLICT: status.ABORTED,
   APPEND_ID_REUSED: status.ALREADY_EXISTS,
+  KEY_TAKEN: status.ALREADY_EXISTS,
   REVISION_NOT_REACHED: status.OUT_OF_RANGE,
   CUSTOMER_REMOVED: status.FAILED_PRECONDITION,
   FOLD_FAILED: status.FAILED_PRECONDITION,

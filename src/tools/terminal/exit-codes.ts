@@ -45,6 +45,7 @@ const BY_ERROR_CODE: Readonly<Record<ErrorCode, ExitCode>> = {
   PERMISSION_DENIED: EXIT.denied,
   REVISION_CONFLICT: EXIT.conflict,
   APPEND_ID_REUSED: EXIT.conflict,
+  KEY_TAKEN: EXIT.conflict,
   REVISION_NOT_REACHED: EXIT.notFound,
   CUSTOMER_REMOVED: EXIT.notFound,
   FOLD_FAILED: EXIT.failed,
