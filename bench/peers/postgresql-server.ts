@@ -22,8 +22,11 @@ export class PostgresqlServer {
     this.#process = server;
   }
 
-  /** Creates a database in the directory unless it has one, and resolves when the server answers. */
-  static async start(directory: string): Promise<PostgresqlServer> {
+  /**
+   * Creates a database in the directory unless it has one, and resolves when the server answers.
+   * @param moreSettings such as `max_connections=20`
+   */
+  static async start(directory: string, moreSettings: readonly string[] = []): Promise<PostgresqlServer> {
     const files = join(directory, 'data');
     const isNew = !existsSync(files);
     const owner = ownerOf(directory, files);
@@ -40,6 +43,7 @@ export class PostgresqlServer {
       'fsync=on',
       'shared_buffers=512MB',
       'max_wal_size=4GB',
+      ...moreSettings,
     ];
     const args = ['-D', files, ...settings.flatMap((setting) => ['-c', setting])];
     const started = new ServerProcess(programOf(POSTGRESQL, 'postgres'), args, owner);
@@ -51,6 +55,28 @@ export class PostgresqlServer {
       await server.stop();
       throw error;
     }
+  }
+
+  /** Copies this server into the directory, and starts the copy as a standby that streams the write-ahead log. */
+  async startStandby(directory: string): Promise<PostgresqlServer> {
+    const files = join(directory, 'data');
+    const args = ['-d', this.url, '-D', files, '--write-recovery-conf', '--checkpoint=fast', '--no-sync'];
+    await new ServerProcess(
+      programOf(POSTGRESQL, 'pg_basebackup'),
+      args,
+      ownerOf(directory, files),
+    ).finished();
+    return await PostgresqlServer.start(directory);
+  }
+
+  /** Resolves when this many standbys can acknowledge a commit. */
+  async untilQuorumHas(standbys: number): Promise<void> {
+    await this.#process.answers(async () => {
+      const found = await this.#valueOf(
+        "(select count(*) from pg_stat_replication where sync_state = 'quorum')",
+      );
+      if (Number(found) !== standbys) throw new Error(`${found} of ${standbys} standbys are synchronous`);
+    });
   }
 
   get pids(): number[] {

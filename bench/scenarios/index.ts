@@ -35,6 +35,7 @@ import { subscriptionScenario } from './subscription.js';
 import { summaryScenario } from './summary.js';
 import { threeNodesScenario } from './three-nodes.js';
 import { trackingScenario } from './tracking.js';
+import { uniqueOnThreeNodesScenario, uniqueScenario } from './unique.js';
 import { updatesScenario } from './updates.js';
 import { valuesScenario } from './values.js';
 
@@ -59,6 +60,8 @@ export const SCENARIOS: readonly Scenario[] = [
   shopDayScenario,
   findScenario,
   billingScenario,
+  uniqueScenario,
+  uniqueOnThreeNodesScenario,
   personsScenario,
   indexBuildScenario,
   segmentsScenario,

@@ -15,6 +15,7 @@ import { openLoopScenario } from '../../bench/scenarios/open-loop.js';
 import { shopDayScenario } from '../../bench/scenarios/shop-day.js';
 import { SIZE_JOBS, sizeScenario } from '../../bench/scenarios/size.js';
 import { threeNodesScenario } from '../../bench/scenarios/three-nodes.js';
+import { uniqueOnThreeNodesScenario, uniqueScenario } from '../../bench/scenarios/unique.js';
 import { reportNotInstalled } from '../support/not-tested.js';
 import { finished } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -25,6 +26,8 @@ const BESIDE_PEERS = [
   oneNodeScenario,
   threeNodesScenario,
   shopDayScenario,
+  uniqueScenario,
+  uniqueOnThreeNodesScenario,
   openLoopScenario,
   besideWorkScenario,
   h2loadScenario,
@@ -50,6 +53,8 @@ describe('the benchmarks', () => {
     ['one node', oneNodeScenario, 3],
     ['three nodes', threeNodesScenario, 3],
     ["a shop's day", shopDayScenario, 3],
+    ['unique keys', uniqueScenario, 2],
+    ['unique keys on three nodes', uniqueOnThreeNodesScenario, 2],
   ])('of %s run beside the peers that are installed here', async (_, scenario, ratiosMin) => {
     const { figures, skipped } = (await small(scenario, scenario.peers)).comparison!;
     expectSpeeds(figures);
