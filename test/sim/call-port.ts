@@ -36,16 +36,28 @@ export class CallPort {
     this.#timeoutsMs = timeoutsMs;
   }
 
-  /** Makes one attempt at a call with a single answer. */
-  async call<Name extends CallName>(name: Name, request: RequestOf<Name>): Promise<AnswerOf<Name>> {
-    return (await this.answersTo(name, request))[0]!;
+  /**
+   * Makes one attempt at a call with a single answer.
+   * @param signal cancels the call. Only with it does the node learn that the caller has left, for whatever reason
+   */
+  async call<Name extends CallName>(
+    name: Name,
+    request: RequestOf<Name>,
+    signal?: AbortSignal,
+  ): Promise<AnswerOf<Name>> {
+    return (await this.answersTo(name, request, signal))[0]!;
   }
 
   /** Makes one attempt at a call, and returns all messages of its answer. */
-  async answersTo<Name extends CallName>(call: Name, request: RequestOf<Name>): Promise<AnswerOf<Name>[]> {
+  async answersTo<Name extends CallName>(
+    call: Name,
+    request: RequestOf<Name>,
+    signal?: AbortSignal,
+  ): Promise<AnswerOf<Name>[]> {
     const { requestSerialize, responseDeserialize } = CALLS_BY_NAME.get(call)!;
     const bytes = requestSerialize(request).toString('base64');
-    const { messages } = await this.#send<SimCallAnswer>({ call, bytes });
+    const sent = { call, bytes, ...(signal && { isCancellable: true }) };
+    const { messages } = await this.#send<SimCallAnswer>(sent, signal);
     return messages.map((message) => responseDeserialize(Buffer.from(message, 'base64')) as AnswerOf<Name>);
   }
 
@@ -54,14 +66,14 @@ export class CallPort {
     return this.#send({ track });
   }
 
-  async #send<Answer>(request: ClientRequest): Promise<Answer> {
+  async #send<Answer>(request: ClientRequest, signal?: AbortSignal): Promise<Answer> {
     const { nodeIds, network } = this.#targets;
     const { clock } = this;
     const nodeId = ClientPort.nameOf(this.#random.pick(nodeIds));
     const to = { nodeId, address: SimNetwork.addressOf(nodeId) };
     const deadlineMs = clock.monotonicMs() + this.#random.pick(this.#timeoutsMs);
     const bytes = utf8Bytes(JSON.stringify(request));
-    const answer = await callThrough({ network, from: this.name, to, clock }, bytes, { deadlineMs });
+    const answer = await callThrough({ network, from: this.name, to, clock }, bytes, { deadlineMs, signal });
     return JSON.parse(utf8Text(answer));
   }
 }

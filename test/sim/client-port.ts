@@ -20,7 +20,7 @@ export type ClientRequest =
   | { valueOf: SimValueRead }
   | { endValue: string; isRemoval: boolean }
   | { ask: SimQuestion }
-  | { call: CallName; bytes: string }
+  | { call: CallName; bytes: string; isCancellable?: boolean }
   | { track: SimTracking }
   | { consume: ConsumerMethod; bytes: string };
 
@@ -60,7 +60,7 @@ export class ClientPort implements NetworkEndpoint {
     const { clock, gate, closing } = this;
     const sizeBytesMax = this.network.options.messageSizeBytesMax;
     const handlers = {
-      onCall: (bytes: Uint8Array, context: { deadlineMs: number }) => this.answer(bytes, context.deadlineMs),
+      onCall: (bytes: Uint8Array, context: PeerCallContext) => this.answer(bytes, context),
       onStream: (bytes: Uint8Array, context: PeerCallContext) => {
         assert(this.node.subscribe !== undefined, 'nobody subscribes where nobody can');
         const { deadlineMs, signal } = context;
@@ -84,12 +84,13 @@ export class ClientPort implements NetworkEndpoint {
     this.closing.end();
   }
 
-  private async answer(bytes: Uint8Array, deadlineMs: number): Promise<Uint8Array> {
+  private async answer(bytes: Uint8Array, context: PeerCallContext): Promise<Uint8Array> {
     const request: ClientRequest = JSON.parse(utf8Text(bytes));
-    return utf8Bytes(JSON.stringify(await this.answerTo(request, deadlineMs)));
+    return utf8Bytes(JSON.stringify(await this.answerTo(request, context)));
   }
 
-  private answerTo(request: ClientRequest, deadlineMs: number): Promise<object> {
+  private answerTo(request: ClientRequest, context: PeerCallContext): Promise<object> {
+    const { deadlineMs } = context;
     if ('append' in request) return this.node.append(request.append, deadlineMs);
     if ('read' in request) return this.node.read(request.read, deadlineMs);
     if ('ask' in request) {
@@ -98,7 +99,8 @@ export class ClientPort implements NetworkEndpoint {
     }
     if ('call' in request) {
       assert(this.node.call !== undefined, 'only whole nodes have the table of calls');
-      return this.node.call(request.call, request.bytes, deadlineMs);
+      const signal = request.isCancellable ? context.signal : undefined;
+      return this.node.call(request.call, request.bytes, deadlineMs, signal);
     }
     if ('track' in request) {
       assert(this.node.track !== undefined, 'only whole nodes take tracked messages');

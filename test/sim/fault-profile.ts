@@ -79,6 +79,8 @@ export interface FaultProfile {
   arePersonsBusy?: boolean;
   /** Clients change customers and models, and read the views. No seed draws this: the world `changingViews` has it. */
   hasChangingViews?: boolean;
+  /** Callers race for the keys of unique indexes. No seed draws this: the world `uniqueKeys` has it. */
+  hasUniqueKeys?: boolean;
   /** Processes that run the consumer. */
   consumerCount: number;
   keyCount: number;

@@ -115,7 +115,7 @@ export class RingfoldSimNode implements SimNode {
       // Slots that were given up are cleared while others are being filled.
       eraseWithinMs: 500,
     };
-    const engine = watchingMachines(await RaftEngine.create(parts, settings), ports.watchMachine);
+    const engine = watchingPartitions(await RaftEngine.create(parts, settings), ports);
     const node = await RingfoldNode.open(engine, SHOP, parts, settings);
     this.node = node;
     await node.start({ client: `${ports.nodeId}.sim:1`, control: `${ports.nodeId}.sim:2` });
@@ -169,12 +169,18 @@ export class RingfoldSimNode implements SimNode {
     return { bytes: Buffer.from(answer).toString('base64') };
   }
 
-  async call(name: CallName, bytes: string, deadlineMs: number): Promise<SimCallAnswer> {
+  async call(
+    name: CallName,
+    bytes: string,
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ): Promise<SimCallAnswer> {
     // The check of rights does this at a real port. The tracking port has no such check.
     if (this.opened().gate.isJoining) throw nodeIsJoining();
     const { requestDeserialize, responseSerialize, responseStream } = CALLS[name] as AnyCall;
     const request = orThrow(requestDeserialize(Buffer.from(bytes, 'base64')));
-    const answer = await (this.opened().store[name] as Handler)(request, this.context(deadlineMs));
+    const context = { ...this.context(deadlineMs), ...(signal && { signal }) };
+    const answer = await (this.opened().store[name] as Handler)(request, context);
     const messages: string[] = [];
     for await (const message of responseStream ? (answer as AsyncIterable<unknown>) : [answer])
       messages.push(responseSerialize(message).toString('base64'));
@@ -392,13 +398,13 @@ export class RingfoldSimNode implements SimNode {
 }
 
 /** An engine creates its first partitions while it opens. */
-function watchingMachines(engine: RaftEngine, watch: SimNodePorts['watchMachine']): RaftEngine {
+function watchingPartitions(engine: RaftEngine, { watchPartition, nodeId }: SimNodePorts): RaftEngine {
   const open = engine.open.bind(engine);
   engine.open = (partitions) => {
     const create = partitions.create.bind(partitions);
     partitions.create = (...all) => {
       const partition = create(...all);
-      watch?.(partition.machine);
+      watchPartition?.(partition, nodeId);
       return partition;
     };
     return open(partitions);

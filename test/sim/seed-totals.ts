@@ -1,4 +1,5 @@
 import { FAULT_KINDS, type FaultCounts, type FaultKind, totalOf } from './fault-kinds.js';
+import { KEY_COUNTS, noKeyCounts, whyTooFewKeySteps } from './keys/counts.js';
 import { noPeopleSteps, PEOPLE_STEPS } from './people-history.js';
 import { noReadings, READING_COUNTS, whyTooFewReadings } from './readings/counts.js';
 import type { SimulationResult } from './simulation-result.js';
@@ -28,6 +29,7 @@ export class SeedTotals {
   readonly people = noPeopleSteps();
   readonly readings = noReadings();
   readonly views = noViewCounts();
+  readonly keys = noKeyCounts();
   readonly faults = Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 0])) as Record<FaultKind, number>;
   /** Seeds that were below a floor of their own, in words. */
   readonly poor: string[] = [];
@@ -50,6 +52,7 @@ export class SeedTotals {
     for (const step of PEOPLE_STEPS) this.people[step] += result.people[step];
     for (const kind of READING_COUNTS) this.readings[kind] += result.readings[kind];
     for (const kind of VIEW_COUNTS) this.views[kind] += result.views[kind];
+    for (const kind of KEY_COUNTS) this.keys[kind] += result.keys[kind];
     if (result.failure === undefined) this.judge(result.seed, result.faults, result.operations);
   }
 
@@ -62,7 +65,11 @@ export class SeedTotals {
       return `${operationsUnderFaults} operations that began under faults in ${seeds} seeds`;
     if (this.#needsAllFaults && seeds >= SEEDS_WITH_ALL && this.missing.length > 0)
       return `in ${seeds} seeds there was never: ${this.missing.join('; ')}`;
-    return whyTooFewReadings(this.readings) ?? whyTooFewViewSteps(this.views, seeds);
+    return (
+      whyTooFewReadings(this.readings) ??
+      whyTooFewViewSteps(this.views, seeds) ??
+      whyTooFewKeySteps(this.keys, seeds)
+    );
   }
 
   /** Kinds of faults that never happened, and of what happens to snapshots. */
@@ -73,9 +80,9 @@ export class SeedTotals {
     return [...faults, ...hits.map((kind) => `${kind} while a snapshot is sent`)];
   }
 
-  /** The steps of the worlds `people`, `personReadings` and `views`, each with its count. Empty for other worlds. */
+  /** The steps of a world that has its own clients, each with its count. Empty for other worlds. */
   get worldSteps(): [string, number][] {
-    return [this.people, this.readings, this.views]
+    return [this.people, this.readings, this.views, this.keys]
       .map((counts) => Object.entries(counts))
       .filter((steps) => steps.some(([, count]) => count > 0))
       .flat();

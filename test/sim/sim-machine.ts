@@ -40,7 +40,7 @@ export interface SimWorld {
   readonly isAsked?: boolean;
   readonly hasWrongDates?: boolean;
   readonly consumerHistory?: ConsumerHistory;
-  readonly watchMachine?: SimNodePorts['watchMachine'];
+  readonly watchPartition?: SimNodePorts['watchPartition'];
   /** Returns the model of a node that starts now, if the world changes models. */
   readonly model?: (machineName: string) => SimNodePorts['model'];
 }
@@ -232,7 +232,7 @@ export class SimMachine {
       hasRoom: async () => !this.store.isFull,
       logger: SILENT,
       observer: this.observer(),
-      watchMachine: world.watchMachine,
+      watchPartition: world.watchPartition,
       onFailure: (thrown) => this.failed(process, thrown),
     });
     const clients = new ClientPort(network, name, node, clock, gate);

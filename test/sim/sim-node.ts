@@ -5,7 +5,7 @@ import type { Model } from '../../src/core/model/model.js';
 import type { HardState, ReplicaId } from '../../src/core/raft/types.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
-import type { PartitionStateMachine } from '../../src/partition/write/state-machine.js';
+import type { Partition } from '../../src/partition/partition.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { LogFiles } from '../../src/ports/log-files.js';
@@ -76,8 +76,8 @@ export interface SimNodePorts {
   /** How the seed wants this cluster to be configured: bounds that are reached in a short life. */
   readonly tuning: SimTuning;
   readonly observer: ReplicaObserver;
-  /** Gets each partition's state machine when the engine has created it. */
-  readonly watchMachine?: ((machine: PartitionStateMachine) => void) | undefined;
+  /** Gets each partition when the engine has created it, before it has a log. */
+  readonly watchPartition?: ((partition: Partition, nodeId: string) => void) | undefined;
   /** A broken invariant, or a failed disk: the process ends. */
   readonly onFailure: (thrown: unknown) => void;
 }
@@ -150,7 +150,7 @@ export interface SimNode {
   /** Encoded as between client and node, in base64. @throws RingfoldError: try again */
   consume?(method: string, bytes: string, deadlineMs: number): Promise<{ bytes: string }>;
   /** Any call of the table that ends by itself, encoded as for `consume`. */
-  call?(name: CallName, bytes: string, deadlineMs: number): Promise<SimCallAnswer>;
+  call?(name: CallName, bytes: string, deadlineMs: number, signal?: AbortSignal): Promise<SimCallAnswer>;
   /** A batch for the tracking port, without HTTP. @throws RingfoldError: send it again */
   track?(request: SimTracking): Promise<SimTracked>;
   /** Where on its disk the rows of a group's replica are that it serves. */

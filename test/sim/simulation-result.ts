@@ -1,6 +1,7 @@
 import { AssertionError } from '../../src/lib/assert.js';
 import { Violation } from './checkers/violation.js';
 import type { FaultCounts } from './fault-kinds.js';
+import type { KeyCounts } from './keys/counts.js';
 import { worldNamed } from './named-worlds.js';
 import type { PeopleCounts } from './people-history.js';
 import type { ReadingCounts } from './readings/counts.js';
@@ -35,6 +36,8 @@ export interface SimulationResult {
   readings: ReadingCounts;
   /** All zero outside the world `changingViews`. */
   views: ViewCounts;
+  /** All zero outside the world `uniqueKeys`. */
+  keys: KeyCounts;
   simulatedMs: number;
   eventCount: number;
   /** Of everything that happened. The same seed gives the same. */

@@ -25,6 +25,8 @@ import { drawFaultProfile, type FaultProfile, profileText } from './fault-profil
 import { FrameObserver } from './frame-observer.js';
 import { unequalGroups } from './group-judgement.js';
 import { type FinalStreams, History } from './history.js';
+import { noKeyCounts } from './keys/counts.js';
+import { SimKeys } from './keys/sim-keys.js';
 import type { Feed } from './liveness/feed.js';
 import { SickPhase } from './liveness/sick-phase.js';
 import { Nemesis } from './nemesis.js';
@@ -121,6 +123,7 @@ class Simulation {
   private readonly people: SimPeople | undefined;
   private readonly readings: SimReadings | undefined;
   private readonly views: SimViews | undefined;
+  private readonly uniqueKeys: SimKeys | undefined;
   private readonly askers: readonly SimAsker[];
   private readonly consumerHistory: ConsumerHistory;
   private readonly consumers: readonly SimConsumer[];
@@ -178,6 +181,7 @@ class Simulation {
     this.people = this.makePeople(world.nodeIds);
     this.readings = this.makeReadings(world.nodeIds);
     this.views = this.makeViews(world.nodeIds);
+    this.uniqueKeys = this.makeUniqueKeys(world.nodeIds);
     this.askers = this.makeAskers(world.nodeIds);
     this.consumers = this.makeConsumers(world.nodeIds);
     this.sickPhase = this.makeSickPhase();
@@ -211,6 +215,7 @@ class Simulation {
       await this.judgeHistory();
       await this.judgePeople();
       if (this.views !== undefined) await this.whileTimeGoesOn(this.views.judge());
+      if (this.uniqueKeys !== undefined) await this.whileTimeGoesOn(this.uniqueKeys.judge());
       return undefined;
     } catch (thrown) {
       return failureOf(thrown);
@@ -236,6 +241,7 @@ class Simulation {
       people: this.people?.counts ?? noPeopleSteps(),
       readings: this.readings?.counts ?? noReadings(),
       views: this.views?.counts ?? noViewCounts(),
+      keys: this.uniqueKeys?.counts ?? noKeyCounts(),
       simulatedMs: time.nowMs,
       eventCount: time.eventCount,
       traceHash: trace.hash,
@@ -293,12 +299,15 @@ class Simulation {
 
   private makeMachines(world: SimWorld): SimMachine[] {
     const random = Prng.seeded(this.seed, 3);
-    const watchMachine: SimWorld['watchMachine'] = (machine) => this.readings?.watchMachine(machine);
-    const model = (machineName: string) => this.views?.modelOf(machineName);
+    const watchPartition: SimWorld['watchPartition'] = (partition, nodeId) => {
+      this.readings?.watchMachine(partition.machine);
+      this.uniqueKeys?.watch(partition, nodeId);
+    };
+    const model = (machineName: string) => this.views?.modelOf(machineName) ?? this.uniqueKeys?.model;
     return world.nodeIds.map((_nodeId, at) => {
       const skewMs = Math.round((2 * random.float() - 1) * this.profile.clockSkewMsMax);
       const clockRate = 1 + (2 * random.float() - 1) * this.profile.clockDriftMax;
-      const machine = new SimMachine({ ...world, watchMachine, model }, at, skewMs, clockRate);
+      const machine = new SimMachine({ ...world, watchPartition, model }, at, skewMs, clockRate);
       machine.store.options = this.profile.disk;
       return machine;
     });
@@ -397,12 +406,19 @@ class Simulation {
     return new SimViews(seed, { nodeIds, network, machines, pace, hasLoneReplicas, tally: this.history });
   }
 
+  private makeUniqueKeys(nodeIds: readonly string[]): SimKeys | undefined {
+    const { seed, profile, network, machines, pace, hasLoneReplicas } = this;
+    if (profile.hasUniqueKeys !== true) return undefined;
+    return new SimKeys(seed, { nodeIds, network, machines, pace, hasLoneReplicas, tally: this.history });
+  }
+
   /** The clients that only one world has. */
   private get worldClients(): readonly (SimPeopleClient | RepeatingClient)[] {
     return [
       ...(this.people?.clients ?? []),
       ...(this.readings?.clients ?? []),
       ...(this.views?.clients ?? []),
+      ...(this.uniqueKeys?.clients ?? []),
     ];
   }
 
@@ -439,6 +455,8 @@ class Simulation {
   private keptRows(): KeptRows[] {
     // The rows of a dropped view stay for a while, and would count as rows without a view.
     if (this.views !== undefined) return [];
+    // The checker knows only the views of the askers' model.
+    if (this.uniqueKeys !== undefined) return [];
     return this.machines.flatMap(({ nodeId, node, store }) => {
       const slots = node?.slots?.() ?? [];
       return slots.length === 0 || store.isDamaged

@@ -625,6 +625,22 @@ export function changingViews(profile: FaultProfile): FaultProfile {
 }
 
 /**
+ * Callers race for the keys of unique indexes: see keys/sim-keys.ts. Slow writes keep an offered entry undecided while
+ * rivals search, and slow scans let an entry be decided during a search.
+ */
+export function uniqueKeys(profile: FaultProfile): FaultProfile {
+  const { hasChangingViews: _, ...world } = changingViews(profile);
+  const { writeMsMean, flushMsMean = 0 } = profile.disk;
+  return {
+    ...world,
+    hasUniqueKeys: true,
+    operationsBegunMin: 300,
+    disk: { ...CALM_DISK, writeMsMean: 2 * writeMsMean, readMs: flushMsMean > 0 ? 3 : CALM_DISK.readMs },
+    intervals: { ...world.intervals, disturbMs: 300, splitMs: 3000, divideMs: 500 },
+  };
+}
+
+/**
  * The dates of a minority jump by months, also across restarts. Values, events and timers have weeks to live. Outages
  * are short, because a node that hears no majority for seconds follows its own clock.
  */
