@@ -73,6 +73,7 @@ Fields of "totals":
   failingSegments   segment, reason
   failingViews      kind, name, version, customerId, reason, and an outcome:
                     stops, or leaves-out
+  duplicateKeys     index, count, and an example: key, customerIds
   rebuiltSegments   names
   unchecked         what, reason
   refusedAppends    aggregate, event, count, latest, and a cause:
@@ -135,6 +136,7 @@ async function rehearse(
         rebuiltSegments: segments.rebuilt,
         refusedAppends: trials.appends.refused,
         failingViews: trials.views.failing,
+        duplicateKeys: trials.views.duplicates,
         unchecked: [...comparison.unchecked, ...segments.unchecked, ...trials.appends.unchecked],
       };
       if (json) await out.line(JSON.stringify(totalsJson(tally, consequences)));

@@ -51,6 +51,8 @@ export function changeText(change: ModelChange): string {
       return `${subject} loses its rule`;
     case 'stage-changed':
       return `${subject} has another definition or position`;
+    case 'unique-added':
+      return `${subject} becomes unique`;
     case 'view-changed':
       return `${subject} has changed, but still has version ${change.version}`;
     case 'view-rebuilt':

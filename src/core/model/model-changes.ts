@@ -23,7 +23,7 @@ type Change =
   | ({ readonly kind: 'default-version-changed'; readonly event: string } & Versions)
   | { readonly kind: 'rule-added' | 'rule-changed' | 'rule-removed'; readonly event: string }
   | { readonly kind: 'stage-added' | 'stage-changed' | 'stage-removed'; readonly name: string }
-  | ({ readonly kind: 'view-added' | 'view-removed' | 'view-changed' } & View)
+  | ({ readonly kind: 'view-added' | 'view-removed' | 'view-changed' | 'unique-added' } & View)
   | ({ readonly kind: 'view-rebuilt'; readonly from: number; readonly keepsPrevious: boolean } & View);
 
 /** Lists what changes when nodes go from the model `before` to the model `after`. */
@@ -50,11 +50,14 @@ export function isBackward(change: ModelChange): boolean {
   );
 }
 
-/** Whether the later model would store or delete something that the earlier one fails on, though no program has changed. */
+/**
+ * Whether the later model would store or delete something that the earlier one fails on, though no program has changed,
+ * or would ask its nodes for the keys of a unique index that they lack.
+ */
 export function needsTwoSteps(change: ModelChange): boolean {
   if (change.kind === 'state-version-raised') return change.isRetained;
   if (change.kind === 'view-rebuilt') return !change.keepsPrevious;
-  return change.kind === 'event-version-raised' || change.kind === 'retention-shortened';
+  return ['event-version-raised', 'retention-shortened', 'unique-added'].includes(change.kind);
 }
 
 function aggregateChanges(before?: AggregateOutline, after?: AggregateOutline): Change[] {
@@ -135,7 +138,7 @@ function* viewChanges(before: readonly ViewOutline[], after: readonly ViewOutlin
   const [old, next] = [newestViews(before), newestViews(after)];
   for (const [id, { kind: view, name, version }] of old)
     if (!next.has(id)) yield { kind: 'view-removed', view, name, version };
-  for (const [id, { kind: view, name, version, fingerprint }] of next) {
+  for (const [id, { kind: view, name, version, fingerprint, isUnique }] of next) {
     const from = old.get(id)?.version;
     const stored = before.find((one) => one.name === name && one.version === version);
     if (from === undefined) yield { kind: 'view-added', view, name, version };
@@ -144,6 +147,7 @@ function* viewChanges(before: readonly ViewOutline[], after: readonly ViewOutlin
       yield { kind: 'view-rebuilt', view, name, version, from, keepsPrevious };
     } else if (stored.fingerprint !== fingerprint && version < BUILT_IN_STATE_VERSIONS_FROM)
       yield { kind: 'view-changed', view, name, version };
+    if (isUnique && !old.get(id)?.isUnique) yield { kind: 'unique-added', view, name, version };
   }
 }
 

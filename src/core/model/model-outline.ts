@@ -63,7 +63,9 @@ export interface SchemaOutline {
 
 type DescribeSchema = (aggregate: Aggregate, event: string) => SchemaOutline | undefined;
 
-export type ViewOutline = Pick<Index | Projection, 'kind' | 'name' | 'version' | 'fingerprint'>;
+export type ViewOutline = Pick<Index | Projection, 'kind' | 'name' | 'version' | 'fingerprint'> & {
+  readonly isUnique?: true;
+};
 
 export type StageOutline = Pick<Stage, 'kind' | 'name' | 'fingerprint'>;
 
@@ -91,7 +93,7 @@ export function outlineOf(
       })),
       views: [...indexes, ...projections]
         .filter((view) => isOwn(view) && !isReserved(view.name))
-        .map(({ kind, name, version, fingerprint }) => ({ kind, name, version, fingerprint })),
+        .map(viewOutline),
       stages: intake.filter(isOwn).map(({ kind, name, fingerprint }) => ({ kind, name, fingerprint })),
     };
   });
@@ -108,6 +110,17 @@ export function foldingFingerprint(outline: ModelOutline): string {
   ]);
   const code = modelCodeFingerprint(outline);
   return code === 0 ? fingerprintOf(versions.sort()) : fingerprintOf(versions.sort(), code);
+}
+
+function viewOutline(view: Index | Projection): ViewOutline {
+  const { kind, name, version, fingerprint } = view;
+  return {
+    kind,
+    name,
+    version,
+    fingerprint,
+    ...(view.kind === 'index' && view.isUnique && { isUnique: true }),
+  };
 }
 
 function eventsOf(aggregate: Aggregate): EventOutline[] {

@@ -3,6 +3,7 @@ import { changeText, eventText, replacementLosses } from '../../core/model/model
 import { isBackward, type ModelChange, needsTwoSteps } from '../../core/model/model-changes.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import type { RefusedAppends } from './append-trials.js';
+import type { DuplicateKeys } from './duplicate-count.js';
 import type { Deployment, Unchecked } from './model-comparison.js';
 import type { FailingSegment } from './segment-check.js';
 import type { FailingView } from './view-trials.js';
@@ -12,6 +13,7 @@ export interface Consequences {
   readonly changes: readonly ModelChange[];
   readonly failingSegments: readonly FailingSegment[];
   readonly failingViews: readonly FailingView[];
+  readonly duplicateKeys: readonly DuplicateKeys[];
   readonly rebuiltSegments: readonly string[];
   readonly refusedAppends: readonly RefusedAppends[];
   readonly unchecked: readonly Unchecked[];
@@ -24,6 +26,7 @@ const SECTIONS = {
   refusal: { heading: 'Why a node would not start', isWarning: true },
   segments: { heading: 'Segments that would fail', isWarning: true },
   failingViews: { heading: 'Views that would fail', isWarning: true },
+  duplicates: { heading: 'Duplicates that would stay in unique indexes', isWarning: true },
   lost: { heading: 'What would be lost', isWarning: true },
   appends: { heading: 'Appends of running programs that would be refused', isWarning: true },
   mistakes: { heading: 'To correct in the new model', isWarning: true },
@@ -75,6 +78,7 @@ function linesOf({
   changes,
   failingSegments,
   failingViews,
+  duplicateKeys,
   rebuiltSegments,
   refusedAppends,
   unchecked,
@@ -84,6 +88,7 @@ function linesOf({
     ...(refusal === undefined ? [] : [['refusal', refusal] as const]),
     ...failingSegments.map(({ segment, reason }): Line => ['segments', `${segment}: ${reason}`]),
     ...failingViews.map((failing): Line => ['failingViews', failingViewText(failing)]),
+    ...duplicateKeys.map((found): Line => ['duplicates', duplicatesText(found)]),
     ...changes.map((change) => changeLine(change, changes)).filter((line) => line !== undefined),
     ...rebuiltSegments.map((name): Line => ['views', `segment '${name}' is built again, as a backfill`]),
     ...refusedAppends.map((refused): Line => ['appends', refusedText(refused)]),
@@ -145,6 +150,10 @@ function changeLine(change: ModelChange, all: readonly ModelChange[]): Line | un
 
 function failingViewText({ kind, name, outcome, reason }: FailingView): string {
   return `${kind} '${name}' would ${outcome === 'stops' ? 'stop' : 'leave out a customer'}: ${reason}`;
+}
+
+function duplicatesText({ index, count, example: { key, customerIds } }: DuplicateKeys): string {
+  return `index '${index}': customers share ${counted(count, 'key')}, such as ${JSON.stringify(key)} (${customerIds.join(' and ')})`;
 }
 
 function refusedText({ aggregate, event, cause, count, latest }: RefusedAppends): string {

@@ -37,6 +37,7 @@ export class StreamRehearsal {
   revision = -1;
   #state: unknown;
   #hasBegun = false;
+  readonly #eventTypes = new Set<string>();
   readonly #trials: Trials | undefined;
 
   constructor(customerId: string, aggregate: Aggregate, trials?: Trials) {
@@ -74,6 +75,7 @@ export class StreamRehearsal {
     const read = () => foldedEvent(event);
     this.revision = event.revision;
     this.eventCount++;
+    this.#eventTypes.add(event.type);
     if (!this.#hasBegun) this.begin(event);
     try {
       this.#trials?.appends.add(aggregate, this.state, event, read);
@@ -90,7 +92,7 @@ export class StreamRehearsal {
   /** The state that a lookup would return. Undefined if it would fail; `failedEvents` then says why. */
   result(): { state: unknown } | undefined {
     if (this.failedCount > 0) return undefined;
-    this.#trials?.views.addState(this.aggregate, this.customerId, this.#state);
+    this.#trials?.views.addState(this.aggregate, this.customerId, this.#state, this.#eventTypes);
     const text = JSON.stringify(this.#state);
     const sizeBytes = Buffer.byteLength(text);
     if (sizeBytes <= LIMITS.stateBytesMax) return { state: JSON.parse(text) };

@@ -7,8 +7,9 @@ import type { ModelChange } from '../../core/model/model-changes.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
 import { viewsOf } from '../../core/model/rollout.js';
 import { needsAllEvents } from '../../core/model/view-retention.js';
-import type { Index, Projection } from '../../core/model/view-types.js';
+import type { Index, IndexKey, Projection } from '../../core/model/view-types.js';
 import type { ViewName } from '../../core/view-builds.js';
+import { DuplicateCount, type DuplicateKeys } from './duplicate-count.js';
 
 type View = Index | Projection;
 
@@ -31,17 +32,26 @@ export class ViewTrials {
   readonly #changes: readonly ModelChange[];
   /** The totals of the current stream alone. Those of the whole store would not fit into memory. */
   readonly #totals = new Map<string, unknown>();
+  /** `ringfold status` counts the duplicates of the unique indexes that do not change. */
+  readonly #duplicates = new Map<View, DuplicateCount>();
   #stream = '';
 
   constructor(model: Model, changes: readonly ModelChange[]) {
     const own = viewsOf(model).filter(({ version }) => !isBuiltInViewVersion(version));
     this.#views = new Map(Map.groupBy(own, ({ aggregateType }) => aggregateType));
     this.#changes = changes;
+    for (const index of model.indexes)
+      if (index.isUnique && this.#hasChange(index, 'view-rebuilt', 'unique-added'))
+        this.#duplicates.set(index, new DuplicateCount(index.name));
+  }
+
+  get duplicates(): DuplicateKeys[] {
+    return [...this.#duplicates.values()].flatMap(({ found }) => found ?? []);
   }
 
   addTruncation({ type }: Aggregate, customerId: string): void {
     for (const view of this.#views.get(type) ?? []) {
-      if (!needsAllEvents(view) || !this.#wouldBeBuilt(view)) continue;
+      if (!needsAllEvents(view) || !this.#hasChange(view, 'view-added', 'view-rebuilt')) continue;
       const reason =
         `it cannot be built, because retention has truncated the stream of customer '${customerId}'. ` +
         'Keep the earlier version, or set `retainedOnly: true` to count only the remaining events';
@@ -61,37 +71,44 @@ export class ViewTrials {
     for (const view of views) {
       if (view.eventTypes.size > 0 && !view.eventTypes.has(event.type)) continue;
       this.#try(view, event.customerId, () => {
-        if (view.kind === 'index') return void view.keysOfEvent?.(projected);
+        if (view.kind === 'index') return view.keysOfEvent?.(projected);
         const key = view.keyOf(projected);
         if (key === undefined) return;
         const name = JSON.stringify([view.name, view.version, key]);
         const before = this.#totals.get(name);
         this.#totals.set(name, view.add(before === undefined ? view.initial : before, projected));
+        return undefined;
       });
     }
   }
 
-  addState({ type }: Aggregate, customerId: string, state: unknown): void {
+  /** @param eventTypes those of the stream. An index with `events` has only the customers with a listed event. */
+  addState({ type }: Aggregate, customerId: string, state: unknown, eventTypes: ReadonlySet<string>): void {
     for (const view of this.#views.get(type) ?? [])
-      if (view.kind === 'index') this.#try(view, customerId, () => view.keysOf(state, customerId));
+      if (
+        view.kind === 'index' &&
+        (view.eventTypes.size === 0 || !eventTypes.isDisjointFrom(view.eventTypes))
+      )
+        this.#try(view, customerId, () => view.keysOf(state, customerId));
   }
 
-  #wouldBeBuilt({ name, version }: View): boolean {
+  #hasChange({ name, version }: View, ...kinds: ModelChange['kind'][]): boolean {
     return this.#changes.some(
       (change) =>
-        (change.kind === 'view-added' || change.kind === 'view-rebuilt') &&
-        change.name === name &&
-        change.version === version,
+        kinds.includes(change.kind) && 'view' in change && change.name === name && change.version === version,
     );
   }
 
-  #try(view: View, customerId: string, call: () => unknown): void {
+  /** @param call returns the keys of an index */
+  #try(view: View, customerId: string, call: () => readonly IndexKey[] | undefined): void {
+    let keys: readonly IndexKey[] | undefined;
     try {
-      call();
+      keys = call();
     } catch (thrown) {
       const outcome = view.kind === 'projection' ? 'stops' : 'leaves-out';
       this.#record(view, outcome, customerId, RingfoldError.from(thrown).message);
     }
+    this.#duplicates.get(view)?.add(customerId, keys ?? []);
   }
 
   #record(view: View, outcome: FailingView['outcome'], customerId: string, reason: string): void {
