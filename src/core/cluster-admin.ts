@@ -184,6 +184,7 @@ export interface ModelStatus {
   readonly hasPrevious: boolean;
   /** What the model loses by replacing the built-in customer, in short phrases. */
   readonly losses: readonly string[];
+  readonly uniqueIndexes: readonly string[];
   readonly unreadable: readonly UnreadableData[];
   /** Segments whose conditions do not fit the model. */
   readonly failedSegments: readonly { readonly name: string; readonly reason: string }[];

@@ -21,7 +21,10 @@ type Folds = {
 export class ModelReport {
   /** Warnings about the model, which the node logs when it starts. */
   readonly warnings: readonly string[];
-  readonly #constants: Pick<ModelStatus, 'fingerprint' | 'codeFingerprint' | 'hasPrevious' | 'losses'>;
+  readonly #constants: Pick<
+    ModelStatus,
+    'fingerprint' | 'codeFingerprint' | 'hasPrevious' | 'losses' | 'uniqueIndexes'
+  >;
   readonly #failures: ModelFailures;
   readonly #features: NodeFeatures;
   readonly #folds: Folds;
@@ -40,6 +43,7 @@ export class ModelReport {
       codeFingerprint: modelCodeFingerprint(model.aggregates),
       hasPrevious: model.previous !== undefined,
       losses: replacementLosses(changes, 'customer'),
+      uniqueIndexes: indexes.filter(({ isUnique }) => isUnique).map(({ name }) => name),
     };
     const { losses } = this.#constants;
     this.warnings = [

@@ -23,6 +23,7 @@ const OLD_BEHAVIOURS: UsesByFlag = {
   recordedModel: 5,
   anyAggregate: 1,
   wholeSubscriptions: 1,
+  uniqueKeys: 1,
 };
 
 /** These uses refuse, through a table or with an error of their own. */

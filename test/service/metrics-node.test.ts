@@ -82,6 +82,7 @@ const NUMBERS: Numbers = {
       fingerprint: 'f1',
       hasPrevious: true,
       losses: [],
+      uniqueIndexes: [],
       unreadable: [],
       failedSegments: [],
       faults: [],

@@ -60,6 +60,7 @@ export type FindingKind =
   | 'derived_changed'
   | 'derived_slow'
   | 'derived_clashing'
+  | 'unique_not_enforced'
   | 'consumer_blocked'
   | 'consumer_lagging'
   | 'consumer_parked'

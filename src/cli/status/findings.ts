@@ -246,7 +246,9 @@ function derived({ members }: ClusterStatus): Finding[] {
     if (clashes > 0)
       add(
         'derived_clashing',
-        `is unique, but customers share ${counted(clashes, 'key')}, such as ${printable(clashingKey)}`,
+        `is unique, but customers share ${counted(clashes, 'key')}, such as ${printable(clashingKey)}. They existed ` +
+          'already, or a history, a redaction or a new version has made them. List the holders with `ringfold find`, ' +
+          'and give all but one another key, or remove them',
       );
     return findings;
   });

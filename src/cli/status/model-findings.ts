@@ -1,4 +1,5 @@
 import type { ModelStatus, UnreadableData } from '../../core/cluster-admin.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { failedFoldText, loopingFunctionText } from '../../core/fold-problems.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
 import { fingerprintOf } from '../../core/model/fingerprint.js';
@@ -14,7 +15,7 @@ type Members = readonly MemberStatusView[];
 type NameNodes = (members: Members) => string;
 
 /** Checks the nodes' models. A two-step rollout causes only warnings, because scripts wait until no problem is left. */
-export function modelFindings({ members }: ClusterStatus): Finding[] {
+export function modelFindings({ members, featureLevel }: ClusterStatus): Finding[] {
   const name: NameNodes = (some) =>
     `${some.length === 1 ? 'node' : 'nodes'} ${some.map(({ member }) => shortId(member.nodeId)).join(', ')}`;
   const reporting = members.filter(({ node }) => node?.modelStatus !== undefined);
@@ -27,6 +28,7 @@ export function modelFindings({ members }: ClusterStatus): Finding[] {
     ...folds(reporting, name),
     ...failedSegments(reporting, name),
     ...replaced(reporting, name),
+    ...(featureLevel < FEATURE_LEVELS.uniqueKeys ? notEnforced(reporting) : []),
   ];
 }
 
@@ -165,6 +167,14 @@ function folds(members: Members, name: NameNodes): Finding[] {
     severity: 'warning',
     kind: parts[0]!.kind,
     message: `on ${name(parts.map(({ view }) => view))}, ${text}`,
+  }));
+}
+
+function notEnforced(members: Members): Finding[] {
+  return [...new Set(members.flatMap((view) => statusOf(view).uniqueIndexes))].map((index) => ({
+    severity: 'warning',
+    kind: 'unique_not_enforced',
+    message: `the unique index '${index}' only reports duplicates. It refuses a taken key after \`ringfold upgrade\``,
   }));
 }
 
