@@ -98,6 +98,36 @@ export function decodeRunMatches(bytes: Uint8Array): RunMatches {
   return matches.map(({ customers, isLeftOut }) => (isLeftOut ? undefined : (customers ?? [])));
 }
 
+/** Asks who has reserved or has these keys of a unique index. */
+export interface HoldersQuery extends Pick<RemoteKeyQuery, 'partitions' | 'rangeEnds'> {
+  readonly index: string;
+  readonly keys: readonly Uint8Array[];
+  readonly isRepair: boolean;
+}
+
+export interface KeyHolder {
+  /** The key's position in the query. */
+  readonly at: number;
+  readonly customerId: string;
+  readonly isReserved: boolean;
+}
+
+export function encodeHoldersQuery(query: HoldersQuery): Uint8Array {
+  return messages.KeyHoldersRequest.encode(query as ringfold.internal.IKeyHoldersRequest).finish();
+}
+
+export function decodeHoldersQuery(bytes: Uint8Array): HoldersQuery {
+  return messages.KeyHoldersRequest.decode(bytes);
+}
+
+export function encodeHolders(holders: KeyHolder[]): Uint8Array {
+  return messages.KeyHoldersResponse.encode({ holders }).finish();
+}
+
+export function decodeHolders(bytes: Uint8Array): KeyHolder[] {
+  return messages.KeyHoldersResponse.decode(bytes).holders as KeyHolder[];
+}
+
 export function encodePageToken(of: string, last: KeyPlace): string {
   return pageSeal.close(messages.PageToken.encode({ of, last: { key: last.key, who: last.who } }).finish());
 }

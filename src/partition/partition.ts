@@ -46,6 +46,8 @@ import { refuseOutdatedTruncations } from './retention/truncated-states.js';
 import type { SlotKeys } from './rows/keys.js';
 import { SplitCopyJob } from './split/copy-job.js';
 import { type PartitionSplits, Splitting } from './split/splitting.js';
+import { KeyChecks, type KeyEnvironment } from './unique/key-checks.js';
+import { RecentKeys } from './unique/recent-keys.js';
 import { ExpiryJob } from './values/expiry-job.js';
 import type { ViewEnvironment } from './views/derive-step.js';
 import { PostingFiltersJob } from './views/posting-filters-job.js';
@@ -62,6 +64,7 @@ export interface PartitionEnvironment
     ViewEnvironment,
     RemovalEnvironment,
     RetentionEnvironment,
+    KeyEnvironment,
     RuleEnvironment {
   jobs: JobRunner;
   /** Jobs of the node's services, which run on every partition beside its own. */
@@ -105,6 +108,8 @@ export class Partition {
   readonly consumers: PartitionConsumers;
 
   readonly views: ViewsJob;
+  /** Undefined if no unique index is enforced. */
+  readonly recentKeys: RecentKeys | undefined;
   readonly expiry = new ExpiryJob();
   readonly retention: RetentionJob;
   readonly erasure: ErasureJob;
@@ -141,6 +146,9 @@ export class Partition {
     this.views = new ViewsJob(copy, lookups, environment, (record) => this.consumers.isRunning(record));
     const catchUp = new TotalsCatchUp(this.views);
     this.removals = new Removals(copy, environment, catchUp);
+    const { uniqueIndexes } = environment;
+    const recentKeys = uniqueIndexes.length === 0 ? undefined : new RecentKeys(uniqueIndexes);
+    this.recentKeys = recentKeys;
     this.writes = new CustomerWrites(
       environment,
       copy,
@@ -148,6 +156,7 @@ export class Partition {
       this.reads,
       this.removals,
       (entries, writes) => this.views.pace(entries, writes),
+      recentKeys && new KeyChecks(environment, copy, lookups, this.views),
     );
     this.feeds = new Feeds(copy, environment, foundedRange);
     this.histories = new Histories(copy, positions, environment);
@@ -172,6 +181,7 @@ export class Partition {
       foldCache,
       watchers,
       splitting,
+      recentKeys,
       expiry,
       retention,
       erasure,

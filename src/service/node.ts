@@ -19,6 +19,7 @@ import { declarationOf } from '../core/model/declare-model.js';
 import type { LoopGuard } from '../core/model/loop-guard.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
+import { enforcedIndexesOf } from '../core/model/unique-keys.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import { unprotectedText } from '../core/port-protection.js';
 import { Semaphore } from '../lib/async/semaphore.js';
@@ -65,6 +66,7 @@ import { BuildSurvey } from './queries/build-survey.js';
 import { ClashCount } from './queries/clash-count.js';
 import { ExpirySweepJob } from './queries/expiry-sweep-job.js';
 import { KeyQueries } from './queries/key-queries.js';
+import { KeyReservations } from './queries/key-reservations.js';
 import { ViewStatus } from './queries/view-status.js';
 import { type NodeNumbers, reportNode } from './report-metrics.js';
 import { NodeRestores } from './restore/node-restores.js';
@@ -245,6 +247,14 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     this.jobs = new JobRunner(clock, logger, parts.jobObserver);
     const viewProblems = new ViewProblems(logger);
     const viewVersions = new ViewVersions(parts.model, () => catalog.featureLevel);
+    const ownerWatch = new OwnerWatch(engine, clock);
+    const keyReserver = new KeyReservations({
+      model: parts.model,
+      clock,
+      engine,
+      ownerWatch,
+      partitions: { partition: (number) => local.partition(number) },
+    });
     const local: LocalPartitions = new LocalPartitions(
       engine,
       {
@@ -267,6 +277,8 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
         viewVersions,
+        uniqueIndexes: enforcedIndexesOf(parts.model),
+        keyReserver,
         featureLevel: () => catalog.featureLevel,
         catalog,
         admission,
@@ -291,7 +303,6 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       appendBytesMax: settings.appendBytesMax,
     });
     const routes = new Routes(engine);
-    const ownerWatch = new OwnerWatch(engine, clock);
     this.router = new Router(engine, local, ownerWatch, new LookupRuns(engine.peers, ownerWatch, clock));
     const standIns = new StandIns(peers, clock);
     const refolds = new Refolds({

@@ -117,26 +117,30 @@ describe('an index', () => {
   });
 
   it('is named in the status with the keys that several customers have, if it is unique', async () => {
-    const byLogin = defineIndex({
-      name: 'login',
-      version: 1,
-      of: customer,
-      unique: true,
-      keys: ({ profile, tags }) => [profile.email, ...tags],
-    });
-    node = await openNode({ database, model: createModel([customer], [byLogin, byEmail]) });
+    const openWith = async (unique: boolean) => {
+      const byLogin = defineIndex({
+        name: 'login',
+        version: 1,
+        of: customer,
+        unique,
+        keys: ({ profile, tags }) => [profile.email, ...tags],
+      });
+      node = await openNode({ database, model: createModel([customer], [byLogin, byEmail]) });
+    };
+    await openWith(false);
     const clashes = async () =>
       (await ownStatus()).map(({ name, clashes, clashingKey }) => ({ name, clashes, clashingKey }));
     for (const id of ['ada', 'bob', 'eve', 'dan', 'joe'])
       await register(id, id < 'd' ? `${id}@example.com` : 'shared@example.com');
-    await find('login', { limit: 1 });
-    await expect.poll(clashes).toEqual([{ name: 'login', clashes: 1, clashingKey: '"shared@example.com"' }]);
     for (const id of ['ada', 'bob', 'eve', 'dan'])
       await node.store.append(anAppend(id, [anEvent('tagged', { tag: id < 'c' ? 'a' : 'z' })]), anyCall);
+    await node.close();
+    await openWith(true);
+    await find('login', { limit: 1 });
+    await expect.poll(async () => (await clashes())[0]).toMatchObject({ name: 'login', clashes: 3 });
+    for (const id of ['ada', 'dan']) await node.store.remove(aRemove(id), anyCall);
     // The pause between two counts grows with their duration.
-    await expect.poll(async () => (await clashes())[0]).toMatchObject({ clashes: 3 });
-    await node.store.remove(aRemove('ada'), anyCall);
-    await expect.poll(async () => (await clashes())[0]).toMatchObject({ clashes: 2 });
+    await expect.poll(clashes).toEqual([{ name: 'login', clashes: 1, clashingKey: '"shared@example.com"' }]);
   });
 
   it('gets the state that a lookup returns, without fields that a fold set to undefined', async () => {

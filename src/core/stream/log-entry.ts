@@ -62,6 +62,8 @@ export interface AppendEntry extends EntryBase, RemovalGuarded {
   guards?: readonly StreamGuard[];
   /** In a restore, the version that the values had in the source, which they keep. From feature level 7 on. */
   restoredVersion?: number;
+  /** All keys that the entry adds to unique indexes, if its leader has checked them. It is never encoded. */
+  newKeyHashes?: readonly number[];
 }
 
 export interface StreamAppend {

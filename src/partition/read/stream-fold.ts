@@ -1,12 +1,11 @@
 import { decodeCommit } from '../../codec/rows.js';
-import { RingfoldError } from '../../core/errors.js';
 import { countedMs } from '../../core/event-time.js';
-import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
+import { encodeState } from '../../core/model/encode-state.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
 import { type RequestTrace, TracedFold } from '../../lib/async/request-trace.js';
-import { parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
+import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { PartitionStorage, Row } from '../../ports/storage.js';
 import { TimeSlice } from '../../ports/time-slice.js';
@@ -266,23 +265,4 @@ export class StreamFold {
     this.recordedAtMs = recordedAtMs;
     this.foldedEvents++;
   }
-}
-
-/** @throws FOLD_FAILED if the state is too large */
-export function encodeState(state: unknown, aggregateType: string, customerId: string): Uint8Array {
-  let text: string;
-  try {
-    text = JSON.stringify(state);
-  } catch (thrown) {
-    // The state is known to be valid JSON, so only its depth or length can make encoding fail.
-    throw tooLarge(aggregateType, customerId, `is too large (${(thrown as Error).message})`, thrown);
-  }
-  const bytes = utf8Bytes(text);
-  if (bytes.length <= LIMITS.stateBytesMax) return bytes;
-  throw tooLarge(aggregateType, customerId, `has ${bytes.length} bytes, more than ${LIMITS.stateBytesMax}`);
-}
-
-function tooLarge(aggregateType: string, customerId: string, what: string, cause?: unknown): RingfoldError {
-  const message = `the ${aggregateType} state of customer ${JSON.stringify(customerId)} ${what}; make the model keep less`;
-  return new RingfoldError('FOLD_FAILED', message, { cause });
 }

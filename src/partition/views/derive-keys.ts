@@ -144,7 +144,7 @@ export function mayFillIndex(index: Index, { revision }: { readonly revision: nu
   return !hasKeyRows(index) && (revision + 1) * LIMITS.keysPerCustomerMax > LIMITS.eventKeysPerCustomerMax;
 }
 
-function tooManyKeys(customerId: string): RingfoldError {
+export function tooManyKeys(customerId: string): RingfoldError {
   const reason = `more than ${LIMITS.eventKeysPerCustomerMax} keys`;
   return new RingfoldError('FOLD_FAILED', `the events of customer '${customerId}' give ${reason}`, {
     details: { customerId },

@@ -470,7 +470,7 @@ function notFoldedYet(): RingfoldError {
   return new RingfoldError('UNAVAILABLE', 'the state is not folded yet');
 }
 
-function stateIn(found: Found | Promise<Found>): unknown {
+export function stateIn(found: Found | Promise<Found>): unknown {
   if (found instanceof Promise) return found.then(stateIn);
   return found.status === 'found' ? parseJsonBytes(found.folded.state) : undefined;
 }

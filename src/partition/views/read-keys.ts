@@ -313,7 +313,10 @@ function hasIdPrefix(key: Uint8Array, prefix: string): boolean {
   return asBuffer(key).includes(prefix) && parseCustomerKey(key)?.customerId.startsWith(prefix) === true;
 }
 
+export function customerOf(who: Uint8Array): string {
+  return asBuffer(who).toString('utf8', 4);
+}
+
 function addressOf(who: Uint8Array): CustomerAddress {
-  const bytes = asBuffer(who);
-  return customerAddress('', bytes.toString('utf8', 4), bytes.readUInt32BE());
+  return customerAddress('', customerOf(who), asBuffer(who).readUInt32BE());
 }

@@ -8,6 +8,7 @@
  * acknowledged append.
  */
 
+import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyPage, KeyQuery, RunMatches } from '../../core/key-pages.js';
@@ -23,6 +24,8 @@ import type { Job } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
+import { withRows } from '../rows/prefetch-rows.js';
+import { customerPart } from '../write/checkpoint-changes.js';
 import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { checkWhole, findIfWhole, isSearchable } from './left-out.js';
 import type { IsConsumed } from './moved-sweep.js';
@@ -40,6 +43,8 @@ export interface ViewQuery extends KeyQuery {
   readonly equals: Uint8Array | undefined;
   /** How long to wait for a view that is still being built. */
   readonly patienceMs: number;
+  /** Answers even though the index has left customers out. */
+  readonly isRepair?: boolean;
 }
 
 /** A search for one key of an index. */
@@ -165,12 +170,29 @@ export class ViewsJob implements Job {
 
   /** Whether the view is known to have counted all events up to `index`. */
   hasCounted(view: Derived, index: number): boolean {
-    return this.latest?.isOpen === true && this.latest.counted(view, index) !== undefined;
+    return this.checkpointAt(view, index) !== undefined;
+  }
+
+  /** The view's checkpoint, if `hasCounted`. */
+  checkpointAt(view: Derived, index: number): CheckpointRecord | undefined {
+    return this.latest?.isOpen ? this.latest.counted(view, index) : undefined;
+  }
+
+  /** A customer's stored keys in an author's index. @throws as `read`, unless the answer may lag */
+  async keysOf(index: Index, customerId: string, mayLag: boolean): Promise<readonly Uint8Array[]> {
+    const scope = new PartitionScope(this.copy);
+    const untilMs = scope.clock.monotonicMs() + COUNT_PATIENCE_MS;
+    const record = mayLag
+      ? this.checkpointAt(index, 0)
+      : await scope.read(async () => await this.deriver.reach(index, await scope.readIndex(), untilMs));
+    const row =
+      record && (await withRows(scope, () => scope.customerKeysRow(record.number, customerPart(customerId))));
+    return row === undefined ? [] : decodeCustomerKeys(row);
   }
 
   /** False only if no applied event has this key in an index with key rows. It waits for nothing. */
   mayHaveKey(index: Index, key: Key): boolean {
-    const record = this.latest?.isOpen ? this.latest.counted(index, Number.POSITIVE_INFINITY) : undefined;
+    const record = this.checkpointAt(index, Number.POSITIVE_INFINITY);
     return record === undefined || this.copy.checkpoints.mayHavePosting(record.number, encodeKey(key));
   }
 
@@ -251,7 +273,7 @@ export class ViewsJob implements Job {
     checkHasEvents(definition, record);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     const stored = { index: definition, record, problems: this.environment.viewProblems };
-    const needsCheck = () => query.isTotals || !isSearchable(scope, definition, record);
+    const needsCheck = () => query.isTotals || !(query.isRepair || isSearchable(scope, definition, record));
     if (needsCheck()) await checkWhole(scope, stored);
     const page = query.isTotals
       ? await readIndexTotals(scope, definition, record, query)

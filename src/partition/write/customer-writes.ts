@@ -51,6 +51,7 @@ import type { Positions } from '../read/session-positions.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { type ExpectRows, preloadRows, withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
+import type { KeyChecks } from '../unique/key-checks.js';
 import { hasValueRoom, tooManyValues } from '../values/values.js';
 import { answeredStreams, firstAnswer, stagedDigest } from './answer-after-stages.js';
 import { checkStoredRequest } from './compare-retry.js';
@@ -80,7 +81,7 @@ export class CustomerWrites {
   private readonly positions: Positions;
   private readonly runs: EntryRuns;
   readonly #removals: Removals;
-  /** Undefined if the model has no rules. */
+  /** Undefined if the model has neither rules nor unique indexes. */
   readonly rules: RuleCheckedWrites | undefined;
   private lastOptions: PrepareOptions | undefined;
 
@@ -91,15 +92,17 @@ export class CustomerWrites {
     reads: CustomerReads,
     removals: Removals,
     pace: Pace,
+    keys: KeyChecks | undefined,
   ) {
     this.environment = environment;
     this.copy = copy;
     this.positions = positions;
     this.#removals = removals;
-    const hasRules = environment.model.aggregates.some(({ rules }) => rules !== undefined);
+    const hasRules =
+      keys !== undefined || environment.model.aggregates.some(({ rules }) => rules !== undefined);
     const eventKeys = new EventKeyWriter(environment.model, copy);
     this.runs = new EntryRuns(copy, hasRules ? new UnansweredEntries() : undefined, pace, eventKeys);
-    this.rules = hasRules ? new RuleCheckedWrites(environment, copy, reads, this.runs) : undefined;
+    this.rules = hasRules ? new RuleCheckedWrites(environment, copy, reads, this.runs, keys) : undefined;
   }
 
   append(call: WriteCall<AppendRequest, AppendResult>): void {

@@ -1,10 +1,13 @@
 import type { Gate } from '../../core/access/authentication-gate.js';
+import type { Caller } from '../../core/access/caller.js';
 import type { CallContext, ExpectedRevision, GetResult, StreamGuard } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { isKeyError, withoutKey } from '../../core/model/key-errors.js';
 import type { Model } from '../../core/model/model.js';
 import { isRuleError, withoutRuleReason } from '../../core/model/rule-errors.js';
 import { type NewEvent, type Rules, rulesOf } from '../../core/model/rules.js';
 import { metadataOf } from '../../core/model/stored-json.js';
+import { type KeyChange, modelFailureIn } from '../../core/model/unique-keys.js';
 import { PROFILE_AGGREGATE } from '../../core/reserved-names.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
@@ -17,6 +20,7 @@ import type { CustomerReads } from '../read/customer-reads.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
+import type { Decision, KeyChecks } from '../unique/key-checks.js';
 import { advance, firstRefusal, type NewCommit, newCommit } from './apply-append.js';
 import type { Answerer, EntryRuns, WriteCall } from './entry-runs.js';
 
@@ -38,8 +42,10 @@ export interface RuleEnvironment {
   gate: Pick<Gate, 'callerOf'>;
 }
 
-/** By aggregate type: each state that an entry's rules need, or why they cannot have it. */
+/** By aggregate type: each state that an entry's rules and unique indexes need, or why they cannot have it. */
 type States = ReadonlyMap<string, GetResult | RingfoldError>;
+/** By aggregate type: as `KeyChecks.previousState`. */
+type PreviousStates = ReadonlyMap<string, unknown> | undefined;
 
 /**
  * Proposes the entries that the model's rules allow. Replicas can have different models, so rules run on the owner and
@@ -52,6 +58,8 @@ type States = ReadonlyMap<string, GetResult | RingfoldError>;
  * The turn also holds back the writes to the other aggregates that a rule reads, so these cannot starve it. Their
  * revisions become the entry's guards, which catch what bypasses the turn, such as a restored history.
  *
+ * A write that may change the keys of a unique index takes the same path. If it adds a key, `KeyChecks` offers its entry.
+ *
  * One customer's writes with rules therefore take one round through the log each. Deciding on uncommitted states would
  * be faster, but a refusal could then rest on an event that is never stored.
  */
@@ -60,9 +68,17 @@ export class RuleCheckedWrites {
   readonly #copy: PartitionCopy;
   readonly #reads: CustomerReads;
   readonly #runs: EntryRuns;
+  readonly #keys: KeyChecks | undefined;
   readonly #rules: ReadonlyMap<string, Rules | undefined>;
 
-  constructor(environment: RuleEnvironment, copy: PartitionCopy, reads: CustomerReads, runs: EntryRuns) {
+  constructor(
+    environment: RuleEnvironment,
+    copy: PartitionCopy,
+    reads: CustomerReads,
+    runs: EntryRuns,
+    keys: KeyChecks | undefined,
+  ) {
+    this.#keys = keys;
     this.#environment = environment;
     this.#copy = copy;
     this.#reads = reads;
@@ -71,7 +87,7 @@ export class RuleCheckedWrites {
   }
 
   concerns(entry: AppendEntry): boolean {
-    for (const stream of entry.streams) if (this.#rulesFor(stream)) return !isRestatement(entry);
+    for (const stream of entry.streams) if (this.#isChecked(stream)) return !isRestatement(entry);
     return false;
   }
 
@@ -88,15 +104,17 @@ export class RuleCheckedWrites {
         if (check !== undefined) await check();
         call.resolve(await this.#store(entry, call, answer));
       } catch (thrown) {
-        call.reject(isRuleError(thrown) ? this.#shownTo(call.context.principal, thrown) : thrown);
+        call.reject(
+          isRuleError(thrown) || isKeyError(thrown) ? this.#shownTo(call.context.principal, thrown) : thrown,
+        );
       }
     });
   }
 
   /**
-   * Runs the rules on new entries for one stream, and proposes nothing. Each entry is judged on the stored states and the
+   * Runs the rules and the checks of keys on new entries for one stream, and proposes nothing. Each entry is judged on the stored states and the
    * earlier entries that were allowed.
-   * @returns the refusal, if any, for each entry that has a rule
+   * @returns the refusal, if any, for each entry that is checked
    */
   async preview(
     entries: readonly AppendEntry[],
@@ -113,8 +131,9 @@ export class RuleCheckedWrites {
       copy.guard(() => [copy.customers.published(address), copy.customers.tombstone(address)] as const),
     );
     const aggregate = this.#environment.model.aggregate(first.streams[0]!.aggregateType);
-    const { readTypes } = this.#rules.get(aggregate.type)!;
-    const readStreams = readTypes.map((type) => ({ ...this.#stored(type, states), earlierEvents: [] }));
+    const readStreams = this.readTypesOf(aggregate.type)
+      .filter((type) => states.has(type))
+      .map((type) => ({ ...this.#stored(type, states), earlierEvents: [] }));
     let failure = states.values().find((read) => read instanceof RingfoldError);
     let state = this.#stored(aggregate.type, states).storedState;
     const allowedIds = new Set<string>();
@@ -127,10 +146,14 @@ export class RuleCheckedWrites {
       const commit = newCommit(entry, stream, 0, NO_BYTES, customer, tombstone);
       const events = eventsOf(entry, commit);
       const rules = this.#rulesFor(stream);
-      if (rules !== undefined) {
-        const error = failure
-          ? rules.withoutState(failure, events)
-          : failureOf(() => rules.check(state, events, readStreams));
+      if (this.#isChecked(stream)) {
+        const current = failure ?? (headOf(customer, aggregate.type) && state);
+        const error =
+          (rules &&
+            (failure
+              ? rules.withoutState(failure, events)
+              : failureOf(() => rules.check(state, events, readStreams)))) ??
+          (await this.#keys?.preview(entry.customerId, stream, current, events, context));
         errors.set(entry, error && this.#shownTo(context.principal, error));
         if (error !== undefined) continue;
       }
@@ -146,6 +169,10 @@ export class RuleCheckedWrites {
   /** The other aggregates whose states the rules of this one get. */
   readTypesOf(aggregateType: string): readonly string[] {
     return this.#rules.get(aggregateType)?.readTypes ?? [];
+  }
+
+  #isChecked(stream: StreamAppend): boolean {
+    return this.#rulesFor(stream) !== undefined || this.#keys?.concerns(stream) === true;
   }
 
   #rulesFor({ aggregateType, events }: StreamAppend): Rules | undefined {
@@ -164,13 +191,18 @@ export class RuleCheckedWrites {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const { tenure } = copy.log;
       const states = await this.#statesOf(entry, call.hash, call.context);
-      const decide = () => copy.clock.scheduler.record('rules', () => this.#decide(entry, address, states));
-      const decided = await withRows(copy, () => copy.guard(decide));
+      const previous = this.#environment.model.previous && (await this.#keys?.previousStates(entry, address));
+      const decideNow = () =>
+        copy.clock.scheduler.record('rules', () => this.#decide(entry, address, states, previous));
+      const decide = () => withRows(copy, () => copy.guard(decideNow));
+      const decided = await decide();
       // Try again if the state is outdated or the leadership has changed. Another leader may have redacted an event,
       // which changes the state and keeps the revision.
       if (decided === undefined || copy.log.tenure !== tenure) continue;
       try {
-        return await this.#runs.addInTurn(decided, call, answer);
+        const offer = (checked: AppendEntry) => this.#runs.addInTurn(checked, call, answer);
+        if (decided.changes.length === 0) return await offer(decided.entry);
+        return await this.#keys!.store(decided, { context: call.context, tenure, decide, offer });
       } catch (thrown) {
         // If the caller's own expectation has failed, the next attempt reports that.
         if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
@@ -189,19 +221,17 @@ export class RuleCheckedWrites {
     hash: number,
     { trace, deadlineMs }: CallContext,
   ): Promise<States> {
-    const ruled = streams.filter((stream) => this.#rulesFor(stream)).map((stream) => stream.aggregateType);
-    const readTypes = ruled.flatMap((type) => this.readTypesOf(type));
+    const checked = streams.filter((stream) => this.#isChecked(stream));
+    const readTypes = checked.flatMap((stream) => this.#rulesFor(stream)?.readTypes ?? []);
     const states = new Map<string, GetResult | RingfoldError>();
-    for (const aggregateType of [...ruled, ...readTypes]) {
+    for (const aggregateType of [...checked.map((stream) => stream.aggregateType), ...readTypes]) {
       if (states.has(aggregateType)) continue;
       const request = { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' } as const;
       try {
         states.set(aggregateType, await this.#reads.get(request, hash, { trace, deadlineMs }));
       } catch (thrown) {
-        const error = RingfoldError.from(thrown);
         // Keep the model's error for later, because the write may be a retry, which needs no state.
-        if (error.code !== 'FOLD_FAILED' && error.code !== 'MODEL_OUTDATED') throw thrown;
-        states.set(aggregateType, error);
+        states.set(aggregateType, modelFailureIn(thrown));
       }
     }
     return states;
@@ -216,7 +246,12 @@ export class RuleCheckedWrites {
   }
 
   /** Returns the entry to propose, or undefined if a state is outdated. Refusals rank as they do in the log. */
-  #decide(entry: AppendEntry, address: CustomerAddress, states: States): AppendEntry | undefined {
+  #decide(
+    entry: AppendEntry,
+    address: CustomerAddress,
+    states: States,
+    previous: PreviousStates,
+  ): Decision | undefined {
     const { customers, keys } = this.#copy;
     this.#copy.checkServing();
     if (!keys.has(address.hash)) throw movedOn();
@@ -224,36 +259,49 @@ export class RuleCheckedWrites {
     entry.stampedAtMs = this.#copy.clock.nowMs();
     const removal = guardFailure(entry, address, customers);
     if (removal !== undefined) throw removal;
-    if (customers.latestAppend(customers.appendKey(address, entry.appendId)) !== undefined)
-      return { ...entry, streams: entry.streams.map((one) => ({ ...one, expected: ONLY_AS_REPEAT })) };
+    if (customers.latestAppend(customers.appendKey(address, entry.appendId)) !== undefined) {
+      const streams = entry.streams.map((one) => ({ ...one, expected: ONLY_AS_REPEAT }));
+      return { entry: { ...entry, streams }, changes: [] };
+    }
     const customer = customers.published(address);
     const conflict = firstRefusal(entry, customer, address);
     if (conflict !== undefined) throw conflict;
     const streams = [...entry.streams];
     const guards: StreamGuard[] = [];
+    const changes: KeyChange[] = [];
     for (const [at, stream] of entry.streams.entries()) {
+      if (!this.#isChecked(stream)) continue;
       const rules = this.#rulesFor(stream);
-      if (rules === undefined) continue;
       const { aggregateType, events } = stream;
-      for (const type of [aggregateType, ...rules.readTypes]) {
-        const read = states.get(type)!;
-        if (read instanceof RingfoldError) throw rules.withoutState(read, events);
-        const revision = read.status === 'found' ? read.revision : undefined;
-        if (revision !== headOf(customer, type)?.lastRevision) return undefined;
+      for (const type of [aggregateType, ...(rules?.readTypes ?? [])]) {
+        const read = states.get(type);
+        // The cluster may have reached the level of unique keys since the states were read.
+        if (read === undefined) return undefined;
+        const revision = headOf(customer, type)?.lastRevision;
+        if (!(read instanceof RingfoldError)) {
+          if (revision !== (read.status === 'found' ? read.revision : undefined)) return undefined;
+        } else if (rules !== undefined) throw rules.withoutState(read, events);
         const expected: ExpectedRevision = revision === undefined ? NO_STREAM : { kind: 'exact', revision };
         if (type === aggregateType) streams[at] = { aggregateType, expected, events };
         else guards.push({ aggregateType: type, expected });
       }
-      const readStreams = rules.readTypes.map((type) => {
+      const { storedState } = this.#stored(aggregateType, states);
+      const newEvents = this.#newEvents(entry, stream, address, customer);
+      const readStreams = rules?.readTypes.map((type) => {
         const earlier = entry.streams.slice(0, at).find((one) => one.aggregateType === type);
         const earlierEvents = earlier ? this.#newEvents(entry, earlier, address, customer) : [];
         return { ...this.#stored(type, states), earlierEvents };
       });
-      const { storedState } = this.#stored(aggregateType, states);
-      rules.check(storedState, this.#newEvents(entry, stream, address, customer), readStreams);
+      rules?.check(storedState, newEvents, readStreams!);
+      if (!this.#keys?.concerns(stream)) continue;
+      const read = states.get(aggregateType);
+      const current = read instanceof RingfoldError ? read : headOf(customer, aggregateType) && storedState;
+      changes.push(...this.#keys.changesOf(entry.customerId, stream, { current, previous }, newEvents));
     }
-    if (guards.length === 0) return { ...entry, streams };
-    return { ...entry, streams, guards: [...(entry.guards ?? []), ...guards] };
+    const decided = { ...entry, streams };
+    if (guards.length > 0) decided.guards = [...(entry.guards ?? []), ...guards];
+    if (this.#keys?.isEnforced) decided.newKeyHashes = [];
+    return { entry: decided, changes };
   }
 
   /** The events with the revisions and times that the log will give them. */
@@ -269,17 +317,27 @@ export class RuleCheckedWrites {
   }
 
   /**
-   * Hides a rule's reason from a caller who may not read the states. The owner does this, so it covers every port.
+   * Hides a rule's reason from a caller who may not read the states, and a key from one who may not search its index. The owner does this, so it covers every port.
    */
   #shownTo(principal: string, error: RingfoldError): RingfoldError {
     try {
       const caller = this.#environment.gate.callerOf(principal);
-      if (caller === undefined || caller.seesReasonOf(error)) return error;
+      if (caller === undefined) return error;
+      if (isKeyError(error) ? seesKey(caller, error, this.#environment.model) : caller.seesReasonOf(error))
+        return error;
     } catch {
       // Write keys and consumers are not accounts, and may read nothing.
     }
-    return withoutRuleReason(error);
+    return withoutKey(withoutRuleReason(error));
   }
+}
+
+/** A failure of the model may quote a state, so the right to search the index is not enough for it. */
+function seesKey(caller: Caller, { code, details }: RingfoldError, model: Model): boolean {
+  const index = String(details.index);
+  return (
+    caller.seesSourcesOf('indexes', index, model) || (code === 'KEY_TAKEN' && caller.has('indexes', index))
+  );
 }
 
 function eventsOf({ customerId }: AppendEntry, { firstRevision, commit }: NewCommit): NewEvent[] {

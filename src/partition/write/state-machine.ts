@@ -39,6 +39,7 @@ import type { CustomerRows } from '../rows/customer-rows.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
 import { movedOn } from '../split/moved-customer-error.js';
 import type { Splitting } from '../split/splitting.js';
+import type { RecentKeys } from '../unique/recent-keys.js';
 import type { ExpiryJob } from '../values/expiry-job.js';
 import { type AppendDecision, applyAppend, ERASED_FROM_LOG, type Erasure } from './apply-append.js';
 import { addingKeys, applySet, keptOf } from './apply-checkpoint-changes.js';
@@ -52,6 +53,7 @@ export interface StateMachineOptions {
   foldCache: CopyFoldCache;
   watchers: StateWatchers;
   splitting: Splitting;
+  recentKeys?: RecentKeys | undefined;
   /** The jobs learn of new work as soon as its rows are durable. */
   expiry: ExpiryJob;
   retention: Pick<RetentionJob, 'hasLimit' | 'isTooLong' | 'queue'>;
@@ -117,6 +119,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.copy.customers.startFrom(appendIdsUntilMs);
     this.copy.journal.startAt(appliedIndex);
     this.lastIndex = appliedIndex;
+    if (this.options.recentKeys) this.options.recentKeys.neededIndex = appliedIndex;
     this.copy.restartTail(appliedIndex);
     this.copy.wakeFeeds();
   }
@@ -125,6 +128,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const { splitting } = this.options;
     const { restoration } = this.copy;
     this.lastIndex = index;
+    this.options.recentKeys?.record(entry, index);
     if (this.applied.length === 0) this.busyCustomers.advanceTo(this.copy.clock.monotonicMs());
     // A `set` changes only views and checkpoints, which lookups do not read.
     if (entry.kind === 'restoration' || entry.kind === 'split') this.#unpublished.add(EVERY_CUSTOMER, index);

@@ -5,6 +5,7 @@
  *
  * Only `findReachable`, which is no public call, omits partitions that are down, and it says so.
  */
+
 import { decodeSum } from '../../codec/derived-rows.js';
 import { decodePageToken, encodePageToken, tokenOfOthers } from '../../codec/key-query.js';
 import type {
@@ -40,6 +41,7 @@ import { hasBrokenPool } from '../../core/stream/total-pools.js';
 import { asBuffer, compareBytes, NO_BYTES } from '../../lib/binary/bytes.js';
 import { similarName } from '../../lib/text/similar-name.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
+import { customerOf } from '../../partition/views/read-keys.js';
 import type { ViewProblems } from '../../partition/views/view-problems.js';
 import type { ViewVersions } from '../../partition/views/view-versions.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
@@ -414,10 +416,6 @@ function oneKeyOf(
 
 function isWithin(key: Uint8Array, { start, end }: EncodedKeyRange): boolean {
   return compareBytes(start, key) <= 0 && (end === undefined || compareBytes(key, end) < 0);
-}
-
-export function customerOf(who: Uint8Array): string {
-  return asBuffer(who).toString('utf8', 4);
 }
 
 function found({ who }: KeyRow) {

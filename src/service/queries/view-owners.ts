@@ -19,9 +19,10 @@ import { andThen, areReady } from '../../lib/async/reply.js';
 import { startEach } from '../../lib/async/start-each.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
+import type { Partition } from '../../partition/partition.js';
 import { type Derived, idOf, type ViewEnvironment } from '../../partition/views/derive-step.js';
 import { FORMER_VERSIONS, replaced } from '../../partition/views/view-versions.js';
-import type { KeySearch, RunKey, ViewQuery, ViewsJob } from '../../partition/views/views-job.js';
+import type { KeySearch, RunKey, ViewQuery } from '../../partition/views/views-job.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import type { OwnerWatch } from '../routing/owner-watch.js';
@@ -151,16 +152,9 @@ export class ViewOwners {
       keys.get(search.index)!.push({ key: search.key, at });
     }
     const found = startEach(partitions.keys(), (at) =>
-      this.#viewsOf(partitions[at]!, rangeEnds[at]).findKeys(keys, matches),
+      partitionEndingAt(this.#options, partitions[at]!, rangeEnds[at]).views.findKeys(keys, matches),
     );
     return andThen(found, () => matches);
-  }
-
-  /** @throws NOT_OWNER; UNAVAILABLE if the partition's range ends elsewhere */
-  #viewsOf(number: number, rangeEnd: number | undefined): ViewsJob {
-    const { range, views } = this.#options.partitions.partition(number);
-    if ((rangeEnd ?? range.end) !== range.end) throw dividedOtherwise(number);
-    return views;
   }
 
   /** Synchronous if no partition has to wait. */
@@ -172,7 +166,7 @@ export class ViewOwners {
   ): KeyPage | Promise<KeyPage> {
     const pages = partitions.map((number, at) => {
       try {
-        return this.#viewsOf(number, rangeEnds[at]).read(query, context);
+        return partitionEndingAt(this.#options, number, rangeEnds[at]).views.read(query, context);
       } catch (error) {
         // Throwing here would leave the rejections of earlier partitions unhandled.
         return Promise.reject(error);
@@ -203,9 +197,15 @@ export class ViewOwners {
   }
 }
 
-/** One of the two nodes has not heard of a split yet. */
-function dividedOtherwise(partition: number): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', `partition ${partition} is being split; try again`);
+/** @throws NOT_OWNER; UNAVAILABLE if the range ends elsewhere, because one of the two nodes has not heard of a split yet */
+export function partitionEndingAt(
+  { partitions }: Pick<ViewOwnersOptions, 'partitions'>,
+  number: number,
+  rangeEnd: number | undefined,
+): Partition {
+  const partition = partitions.partition(number);
+  if ((rangeEnd ?? partition.range.end) === partition.range.end) return partition;
+  throw new RingfoldError('UNAVAILABLE', `partition ${number} is being split; try again`);
 }
 
 /**

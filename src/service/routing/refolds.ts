@@ -22,7 +22,6 @@ import { assert } from '../../lib/assert.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type ExplainedStore, explainValue } from '../../partition/read/explain-value.js';
-import { encodeState } from '../../partition/read/stream-fold.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { TimeSlice } from '../../ports/time-slice.js';

@@ -12,7 +12,8 @@ import type { SaleSettler } from '../../features/reports/sale-settler.js';
 import type { BlockedSale } from '../../features/reports/settlement.js';
 import type { Job } from '../../partition/jobs.js';
 import type { PartitionScope } from '../../partition/partition-scope.js';
-import { customerOf, type KeyQueries } from '../queries/key-queries.js';
+import { customerOf } from '../../partition/views/read-keys.js';
+import type { KeyQueries } from '../queries/key-queries.js';
 
 const ROUND_MS = 1000;
 /** While a partition is down, each round of each other partition costs a search that fails. */

@@ -1,0 +1,251 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { LIMITS } from '../../core/limits.js';
+import { withoutAmount } from '../../core/model/index-keys.js';
+import { isKeyError, keysUnknown } from '../../core/model/key-errors.js';
+import type { Model } from '../../core/model/model.js';
+import { LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
+import { isOutgoing } from '../../core/model/rollout.js';
+import type { NewEvent } from '../../core/model/rules.js';
+import { type KeyChange, keyChangesOf, modelFailureIn } from '../../core/model/unique-keys.js';
+import type { Index } from '../../core/model/view-types.js';
+import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
+import { latin1Text } from '../../lib/binary/bytes.js';
+import type { Cancel } from '../../ports/clock.js';
+import type { PartitionCopy } from '../partition-copy.js';
+import { PartitionScope } from '../partition-scope.js';
+import type { Lookups } from '../read/lookup.js';
+import type { CustomerAddress } from '../rows/keys.js';
+import { tooManyKeys } from '../views/derive-keys.js';
+import { stateIn } from '../views/derive-step.js';
+import type { ViewsJob } from '../views/views-job.js';
+import { changesKeys, keyHashOf } from './recent-keys.js';
+
+const LEFT_OUT = latin1Text(LEFT_OUT_KEY);
+
+/** The keys that a write adds to one index, in any of its versions. */
+export interface NewKeys {
+  readonly index: string;
+  readonly keys: readonly string[];
+  /** The index has left the customer out, and the write ends that. */
+  readonly isRepair: boolean;
+}
+
+export interface KeyClaim {
+  readonly customerId: string;
+  readonly newKeys: readonly NewKeys[];
+  readonly context: CallContext;
+  /** Ends a wait by throwing. */
+  check?(): void;
+}
+
+/** Keeps other customers from taking keys, in the whole cluster. */
+export interface KeyReserver {
+  /**
+   * Resolves once no other customer has one of the keys, or can get it before the returned function is called.
+   * @throws KEY_TAKEN, FOLD_FAILED, UNAVAILABLE, RESOURCE_EXHAUSTED
+   */
+  reserve(claim: KeyClaim): Promise<Cancel>;
+  /** Reserves nothing. @throws as `reserve` */
+  checkFree(claim: KeyClaim): Promise<void>;
+}
+
+export interface KeyEnvironment {
+  model: Model;
+  featureLevel: () => number;
+  /** As `enforcedIndexesOf`. */
+  uniqueIndexes: readonly Index[];
+  keyReserver: KeyReserver;
+}
+
+/** An entry that the rules allow, and its changes to unique indexes that need a check. */
+export interface Decision {
+  readonly entry: AppendEntry;
+  readonly changes: readonly KeyChange[];
+}
+
+/** A write in its customer's turn. */
+export interface CheckedWrite<Result> {
+  readonly context: CallContext;
+  /** The tenure in which the states were read. */
+  readonly tenure: number | undefined;
+  /** Decides the write at the present time. Undefined if a state is outdated. */
+  decide(): Decision | undefined | Promise<Decision | undefined>;
+  /** Resolves or rejects when the log has answered the entry. */
+  offer(entry: AppendEntry): Promise<Result>;
+}
+
+/** The side of a partition's writes in the protocol of `service/queries/key-reservations.ts`. */
+export class KeyChecks {
+  readonly #environment: KeyEnvironment;
+  readonly #copy: PartitionCopy;
+  readonly #views: ViewsJob;
+  readonly #previousLookups: Pick<Lookups, 'find'> | undefined;
+
+  constructor(environment: KeyEnvironment, copy: PartitionCopy, lookups: Lookups, views: ViewsJob) {
+    this.#environment = environment;
+    this.#copy = copy;
+    this.#views = views;
+    this.#previousLookups = environment.model.previous && lookups.forPreviousModel();
+  }
+
+  get isEnforced(): boolean {
+    return this.#environment.featureLevel() >= FEATURE_LEVELS.uniqueKeys;
+  }
+
+  concerns(stream: StreamAppend): boolean {
+    for (const index of this.#environment.uniqueIndexes)
+      if (changesKeys(stream, index)) return this.isEnforced;
+    return false;
+  }
+
+  /** By aggregate type: the states for the versions that only the previous model of a rollout has, as in `keyChangesOf`. */
+  async previousStates({ streams }: AppendEntry, address: CustomerAddress): Promise<Map<string, unknown>> {
+    const { model } = this.#environment;
+    const states = new Map<string, unknown>();
+    for (const { aggregateType } of streams.filter((stream) => this.#indexesOf(stream, true).length > 0)) {
+      const find = async () =>
+        await this.#previousLookups!.find(address, model.previous!.aggregate(aggregateType), undefined);
+      const state = await new PartitionScope(this.#copy).read(find).then(stateIn, modelFailureIn);
+      // These versions stop at an event of the second step, so they have no keys to reserve.
+      if (!(state instanceof RingfoldError && state.code === 'MODEL_OUTDATED'))
+        states.set(aggregateType, state);
+    }
+    return states;
+  }
+
+  /** @param states `current` as in `keyChangesOf` */
+  changesOf(
+    customerId: string,
+    stream: StreamAppend,
+    {
+      current,
+      previous,
+    }: { readonly current: unknown; readonly previous?: ReadonlyMap<string, unknown> | undefined },
+    events: readonly NewEvent[],
+  ): KeyChange[] {
+    const { model } = this.#environment;
+    const type = stream.aggregateType;
+    const changes = keyChangesOf(
+      this.#indexesOf(stream, false),
+      model.aggregate(type),
+      { customerId, stored: current },
+      events,
+    );
+    if (!previous?.has(type)) return changes;
+    const before = { customerId, stored: previous.get(type) };
+    return [
+      ...changes,
+      ...keyChangesOf(this.#indexesOf(stream, true), model.previous!.aggregate(type), before, events),
+    ];
+  }
+
+  /** Returns the error with which a unique index would refuse these events now. */
+  async preview(
+    customerId: string,
+    stream: StreamAppend,
+    current: unknown,
+    events: readonly NewEvent[],
+    context: CallContext,
+  ): Promise<RingfoldError | undefined> {
+    if (!this.concerns(stream)) return undefined;
+    try {
+      const newKeys = await this.#newKeys(
+        customerId,
+        this.changesOf(customerId, stream, { current }, events),
+      );
+      await this.#environment.keyReserver.checkFree({ customerId, newKeys, context });
+      return undefined;
+    } catch (thrown) {
+      return isKeyError(thrown) ? thrown : modelFailureIn(thrown);
+    }
+  }
+
+  /** Offers the entry while its new keys are reserved. @throws as `KeyReserver.reserve` */
+  async store<Result>(first: Decision, write: CheckedWrite<Result>): Promise<Result> {
+    const copy = this.#copy;
+    const { customerId, stampedAtMs } = first.entry;
+    const { signal } = copy;
+    const check = () => {
+      if (signal.aborted) throw signal.reason;
+      if (copy.log.tenure !== write.tenure) throw ownerChanged();
+    };
+    const newKeys = await this.#newKeys(customerId, first.changes);
+    const release = await this.#environment.keyReserver.reserve({
+      customerId,
+      newKeys,
+      context: write.context,
+      check,
+    });
+    try {
+      // The entry has waited, so it needs a new time. It keeps the first one only if its keys depend on that.
+      const again = copy.clock.nowMs() === stampedAtMs ? undefined : await write.decide();
+      const { entry } = again !== undefined && haveSameKeys(again.changes, first.changes) ? again : first;
+      entry.newKeyHashes = newKeys.flatMap(({ keys }) =>
+        keys.map((key) => keyHashOf(Buffer.from(key, 'latin1'))),
+      );
+      check();
+      return await write.offer(entry);
+    } finally {
+      release();
+    }
+  }
+
+  #indexesOf(stream: StreamAppend, areOutgoing: boolean): Index[] {
+    const { uniqueIndexes, model } = this.#environment;
+    return uniqueIndexes.filter(
+      (index) => changesKeys(stream, index) && isOutgoing(model, index) === areOutgoing,
+    );
+  }
+
+  /** @throws FOLD_FAILED if an index would leave the customer out; as `ViewsJob.keysOf` */
+  async #newKeys(customerId: string, changes: readonly KeyChange[]): Promise<NewKeys[]> {
+    const byIndex = new Map<string, NewKeys>();
+    for (const change of changes) {
+      const stored = change.areNew ? [] : await this.#storedKeys(customerId, change);
+      const { name } = change.index;
+      const other = byIndex.get(name);
+      const keys = [...new Set([...(other?.keys ?? []), ...addedKeys(customerId, change, stored)])];
+      const isRepair =
+        other?.isRepair || (stored.includes(LEFT_OUT) && change.index.keysOfEvent === undefined);
+      if (keys.length > 0) byIndex.set(name, { index: name, keys, isRepair });
+    }
+    return [...byIndex.values()];
+  }
+
+  async #storedKeys(customerId: string, { index, keys }: KeyChange): Promise<string[]> {
+    const read = async (mayLag: boolean) =>
+      (await this.#views.keysOf(index, customerId, mayLag)).map((key) => latin1Text(withoutAmount(key)));
+    if (index.keysOfEvent === undefined || !Array.isArray(keys)) return await read(false);
+    // No event frees such a key, so an index that lags can show that all keys are old.
+    const known = await read(true);
+    return new Set(keys).isSubsetOf(new Set(known)) ? known : await read(false);
+  }
+}
+
+/** @throws FOLD_FAILED if the index has the customer, and would leave it out */
+function addedKeys(customerId: string, { index, keys }: KeyChange, stored: readonly string[]): string[] {
+  if (keys instanceof RingfoldError) {
+    if (index.keysOfEvent === undefined && stored.includes(LEFT_OUT)) return [];
+    throw keysUnknown(index.name, keys);
+  }
+  const added = [...new Set(keys).difference(new Set(stored))];
+  const count = added.length + (index.keysOfEvent === undefined ? 0 : stored.length);
+  if (added.length > 0 && count > LIMITS.eventKeysPerCustomerMax)
+    throw keysUnknown(index.name, tooManyKeys(customerId));
+  return added;
+}
+
+function haveSameKeys(some: readonly KeyChange[], others: readonly KeyChange[]): boolean {
+  const textOf = (changes: readonly KeyChange[]) =>
+    JSON.stringify(
+      changes.map(({ index, keys }) => [index.name, index.version, Array.isArray(keys) && keys]),
+    );
+  return textOf(some) === textOf(others);
+}
+
+function ownerChanged(): RingfoldError {
+  const message = 'the owner has changed while the keys were checked; nothing was stored; try again';
+  return new RingfoldError('UNAVAILABLE', message);
+}

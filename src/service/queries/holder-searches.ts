@@ -1,0 +1,165 @@
+import {
+  decodeHolders,
+  decodeHoldersQuery,
+  encodeHolders,
+  encodeHoldersQuery,
+  type HoldersQuery,
+  type KeyHolder,
+} from '../../codec/key-query.js';
+import { RingfoldError } from '../../core/errors.js';
+import { byVersion } from '../../core/model/unique-keys.js';
+import type { Index } from '../../core/model/view-types.js';
+import { andThen } from '../../lib/async/reply.js';
+import { startEach } from '../../lib/async/start-each.js';
+import type { NewKeys } from '../../partition/unique/key-checks.js';
+import { findHolders } from '../../partition/unique/key-holders.js';
+import { keyHashOf } from '../../partition/unique/recent-keys.js';
+import { within } from '../../ports/clock.js';
+import { partitionEndingAt, type ViewOwnersOptions } from './view-owners.js';
+
+const METHOD = 'KeyHolders';
+/** A run takes no further search once it has this many keys. */
+const RUN_KEYS_MAX = 1024;
+/** A run that takes longer fails, and its writes ask again. */
+const RUN_MS_MAX = 2000;
+
+export type HolderSearchesOptions = Omit<ViewOwnersOptions, 'admission'>;
+
+/** By key: the customers who have it or have reserved it. It may have the keys of other searches too. */
+export type Holders = ReadonlyMap<string, readonly KeyHolder[]>;
+
+interface Run {
+  readonly keys: Set<string>;
+  readonly answer: PromiseWithResolvers<Holders>;
+}
+
+/**
+ * Asks every partition's owner who has some keys or has reserved them, and answers such questions. The searches of one
+ * index share a run, and the next run fills while one is under way. A search never joins a run that was sent.
+ */
+export class HolderSearches {
+  readonly #options: HolderSearchesOptions;
+  readonly #reserverOf: (index: string, key: Uint8Array) => string | undefined;
+  /** By name. A model whose index is not unique yet answers from the newest version. */
+  readonly #versions = new Map<string, Index[]>();
+  /** The runs that are not sent yet. A queue exists for as long as it is being drained. */
+  readonly #queues = new Map<string, Run[]>();
+
+  /** @param reserverOf returns the customer for whom this node has reserved a key */
+  constructor(
+    options: HolderSearchesOptions,
+    reserverOf: (index: string, key: Uint8Array) => string | undefined,
+  ) {
+    this.#options = options;
+    this.#reserverOf = reserverOf;
+    for (const [name, all] of Map.groupBy(options.model.indexes.toSorted(byVersion), ({ name }) => name)) {
+      const unique = all.filter(({ isUnique }) => isUnique);
+      this.#versions.set(name, unique.length > 0 ? unique : all.slice(-1));
+    }
+    options.engine.peers.handle(METHOD, (request) =>
+      andThen(this.#answer(decodeHoldersQuery(request)), encodeHolders),
+    );
+  }
+
+  /** @throws the failure of any partition */
+  search({ index, keys, isRepair }: NewKeys): Promise<Holders> {
+    const name = `${index} ${isRepair}`;
+    const queue = this.#queues.getOrInsertComputed(name, () => {
+      const runs: Run[] = [];
+      void this.#drain(runs, index, isRepair);
+      return runs;
+    });
+    if ((queue.at(-1)?.keys.size ?? RUN_KEYS_MAX) >= RUN_KEYS_MAX)
+      queue.push({ keys: new Set(), answer: Promise.withResolvers() });
+    const run = queue.at(-1)!;
+    for (const key of keys) run.keys.add(key);
+    return run.answer.promise;
+  }
+
+  async #drain(queue: Run[], index: string, isRepair: boolean): Promise<void> {
+    const { clock, engine } = this.#options;
+    do {
+      // A packet is worth waiting for the end of the turn. A local read is not.
+      await (engine.peers.otherNodeIds().length === 0
+        ? undefined
+        : new Promise<void>((resolve) => clock.defer(resolve)));
+      const { keys, answer } = queue.shift()!;
+      await this.#askAll(index, [...keys], isRepair).then(answer.resolve, answer.reject);
+    } while (queue.length > 0);
+    this.#queues.delete(`${index} ${isRepair}`);
+  }
+
+  async #askAll(index: string, texts: readonly string[], isRepair: boolean): Promise<Holders> {
+    const { clock, engine } = this.#options;
+    const { ownership } = engine;
+    const { ranges, inOrder } = ownership.map;
+    const keys = texts.map((text) => Buffer.from(text, 'latin1'));
+    const owners = Map.groupBy(inOrder, (number) => ownership.ownerOf(number));
+    if (owners.has(undefined)) throw noAnswer();
+    const holders: KeyHolder[] = [];
+    const asked = startEach(owners, ([nodeId, partitions]) => {
+      const rangeEnds = partitions.map((number) => ranges[number]!.end);
+      return andThen(
+        this.#ask(nodeId!, { partitions, rangeEnds, index, keys, isRepair }),
+        (some) => void holders.push(...some),
+      );
+    });
+    if (
+      asked !== undefined &&
+      !(await within(
+        clock,
+        RUN_MS_MAX,
+        asked.then(() => true),
+      ))
+    )
+      throw noAnswer();
+    return Map.groupBy(holders, ({ at }) => texts[at]!);
+  }
+
+  #ask(nodeId: string, query: HoldersQuery): KeyHolder[] | Promise<KeyHolder[]> {
+    const { clock, engine, ownerWatch } = this.#options;
+    if (nodeId === engine.nodeId) return this.#answer(query);
+    const hashes = query.partitions.map((number) => engine.ownership.map.ranges[number]!.start);
+    const context = { principal: '', deadlineMs: clock.monotonicMs() + RUN_MS_MAX };
+    return ownerWatch
+      .answer(nodeId, hashes, context, (watched) =>
+        engine.peers.call(nodeId, METHOD, encodeHoldersQuery(query), watched),
+      )
+      .then(decodeHolders);
+  }
+
+  #answer({
+    partitions,
+    rangeEnds,
+    index,
+    keys,
+    isRepair,
+  }: HoldersQuery): KeyHolder[] | Promise<KeyHolder[]> {
+    const versions = this.#versions.get(index);
+    if (versions === undefined)
+      throw new RingfoldError('MODEL_OUTDATED', `the model has no index '${index}'`);
+    const holders: KeyHolder[] = [];
+    const readReservations = () => {
+      for (const [at, key] of keys.entries()) {
+        const customerId = this.#reserverOf(index, key);
+        if (customerId !== undefined) holders.push({ at, customerId, isReserved: true });
+      }
+    };
+    const search = {
+      versions,
+      keys: keys.map((key) => ({ key, hash: keyHashOf(key) })),
+      isRepair,
+      onHolder: (at: number, customerId: string) => void holders.push({ at, customerId, isReserved: false }),
+    };
+    // The order matters: a key passes from a reservation to the index, so the other order could miss it in both.
+    readReservations();
+    const found = startEach(partitions.keys(), (at) =>
+      findHolders(partitionEndingAt(this.#options, partitions[at]!, rangeEnds[at]), search),
+    );
+    return andThen(found, () => holders);
+  }
+}
+
+function noAnswer(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'a partition does not answer');
+}

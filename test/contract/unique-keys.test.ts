@@ -1,0 +1,295 @@
+/** A unique index refuses a write that would give its customer another customer's key. */
+
+import { afterEach, describe, expect, it } from 'vitest';
+import { systemClock } from '../../src/adapters/system-clock.js';
+import { LIMITS } from '../../src/core/limits.js';
+import {
+  createModel,
+  customer,
+  defineAggregate,
+  defineIndex,
+  type Model,
+  z,
+} from '../../src/core/model/index.js';
+import { withPreviousModel } from '../../src/core/model/rollout.js';
+import { utf8Bytes } from '../../src/lib/binary/bytes.js';
+import type { RingfoldNode } from '../../src/service/node.js';
+import { account, accountModel, anAccountAppend, emailIndex } from '../support/account-model.js';
+import { aHistory, aStoredEvent } from '../support/histories.js';
+import { onceBuilt } from '../support/once-built.js';
+import { anyCall } from '../support/open-node.js';
+import { anAppend, anEvent, appendIdOf, aRemove, aWrite, eventsOf } from '../support/store-requests.js';
+import { newDatabase, openNode } from './engine.js';
+import { all } from './view-model.js';
+
+const aggregateType = 'account';
+const NOT_UNIQUE = createModel([account], [emailIndex({ unique: false })]);
+
+let node: RingfoldNode;
+let database = newDatabase();
+const open = async (model: Model = accountModel) => {
+  node = await openNode({ database, model });
+};
+const restart = async (model: Model = accountModel) => {
+  await node.close();
+  await open(model);
+};
+afterEach(async () => {
+  await node.close();
+  database = newDatabase();
+});
+
+const append = (customerId: string, type: string, data: unknown, more = {}) =>
+  node.store.append(anAccountAppend(customerId, type, data, more), anyCall);
+const setEmails = (customerId: string, ...emails: string[]) => append(customerId, 'emails', emails);
+const codeOf = (write: Promise<unknown>) =>
+  write.then(
+    () => 'stored',
+    ({ code }) => code,
+  );
+const takenBy = (holder: string, index: string, key: string) => ({
+  code: 'KEY_TAKEN',
+  retryable: false,
+  details: { index, key: JSON.stringify(key), holder },
+});
+const leftOut = (index: string, text: string) => ({
+  code: 'FOLD_FAILED',
+  details: { index },
+  message: expect.stringContaining(text),
+});
+
+async function holders(index: string, key: string) {
+  const request = { ...all, index, keys: { equals: key } };
+  const { customers } = await onceBuilt(() => node.queries.find(request, anyCall));
+  return customers.map(({ customerId }) => customerId).sort();
+}
+
+function restoreHistory(customerId: string, type: string, data: unknown) {
+  const event = aStoredEvent(customerId, 0, 1, { aggregateType, ...anEvent(type, data), version: 1 });
+  return node.store.restore(aHistory(customerId, { events: [event] }), anyCall);
+}
+
+describe.each([
+  { index: 'login', type: 'emails', dataOf: (keys: string[]) => keys },
+  {
+    index: 'seat',
+    type: 'seats',
+    dataOf: (keys: string[]) => Object.fromEntries(keys.map((key) => [key, 1])),
+  },
+  { index: 'coupon', type: 'coupons', dataOf: (keys: string[]) => keys },
+])('the unique index $index', ({ index, type, dataOf }) => {
+  const take = (customerId: string, ...keys: string[]) => append(customerId, type, dataOf(keys));
+
+  it('refuses a taken key, stores nothing, and keeps no other key of that write', async () => {
+    await open();
+    await take('ada', 'a');
+    await expect(take('bob', 'b', 'a')).rejects.toMatchObject(takenBy('ada', index, 'a'));
+    expect(await eventsOf(node.store, 'bob', { aggregateType })).toEqual([]);
+    await take('eve', 'b');
+    await take('ada', 'a');
+    await restart();
+    await expect(take('bob', 'b')).rejects.toMatchObject(takenBy('eve', index, 'b'));
+  });
+
+  it('frees the keys of a removed customer', async () => {
+    await open();
+    await take('ada', 'a');
+    expect(await holders(index, 'a')).toEqual(['ada']);
+    await node.store.remove(aRemove('ada'), anyCall);
+    await take('bob', 'a');
+    await expect(take('ada', 'a')).rejects.toMatchObject(takenBy('bob', index, 'a'));
+  });
+
+  it('gives two keys to one of two writes that want them in opposite order', async () => {
+    await open();
+    const codes = await Promise.all([take('ada', 'a', 'b'), take('bob', 'b', 'a')].map(codeOf));
+    expect(codes.toSorted()).toEqual(['KEY_TAKEN', 'stored']);
+    expect(await holders(index, 'a')).toEqual(await holders(index, 'b'));
+  });
+
+  it('knows the key of a history at once, refuses none, and lets both holders write on', async () => {
+    await open();
+    await take('eve', 'other');
+    await restoreHistory('ada', type, dataOf(['a']));
+    await expect(take('eve', 'a')).rejects.toMatchObject(takenBy('ada', index, 'a'));
+    await restoreHistory('bob', type, dataOf(['a']));
+    await take('bob', 'a', 'b');
+    await take('ada', 'a');
+    expect(await holders(index, 'a')).toEqual(['ada', 'bob']);
+    expect(await codeOf(take('eve', 'a'))).toBe('KEY_TAKEN');
+  });
+
+  it('knows a key that a redaction has made, and frees the former one', async () => {
+    await open();
+    await take('ada', 'a');
+    const replacement = utf8Bytes(JSON.stringify(dataOf(['x'])));
+    await node.store.redact(
+      { customerId: 'ada', aggregateType, revision: 0, path: ['data'], replacement },
+      anyCall,
+    );
+    await expect(take('bob', 'x')).rejects.toMatchObject(takenBy('ada', index, 'x'));
+    await take('bob', 'a');
+  });
+});
+
+describe('a unique index', () => {
+  it('compares normalized keys, frees a changed one, and judges only the state after the whole append', async () => {
+    await open();
+    await setEmails('ada', 'Ada@x');
+    await expect(setEmails('bob', 'ADA@x')).rejects.toMatchObject(takenBy('ada', 'login', 'ada@x'));
+    const events = [anEvent('emails', ['ada@x']), anEvent('emails', ['bob@x'])];
+    await node.store.append(anAppend('bob', events, { aggregateType }), anyCall);
+    await setEmails('ada', 'new@x');
+    await setEmails('bob', 'ada@x');
+    expect(await holders('login', 'ada@x')).toEqual(['bob']);
+  });
+
+  it('gives a key to one of a thousand callers', async () => {
+    await open();
+    const ids = Array.from({ length: 1000 }, (_, at) => `c${at}`);
+    const codes = await Promise.all(ids.map((id) => codeOf(setEmails(id, 'a'))));
+    expect(codes.filter((code) => code !== 'KEY_TAKEN')).toEqual(['stored']);
+    expect(await holders('login', 'a')).toEqual([ids[codes.indexOf('stored')]]);
+  });
+
+  it('knows old keys after many newer ones', async () => {
+    node = await openNode({ database, model: accountModel, settings: { partitions: 1 } });
+    const keysOf = (at: number) => Array.from({ length: 256 }, (_, key) => `${at}-${key}`);
+    for (let at = 0; at < 10; at++) await setEmails(`c${at}`, ...keysOf(at));
+    await expect(setEmails('bob', '0-0')).rejects.toMatchObject(takenBy('c0', 'login', '0-0'));
+  });
+
+  it('answers a retry as at first, although the key has another holder now', async () => {
+    await open();
+    const first = () => append('ada', 'emails', ['a'], { appendId: appendIdOf(1) });
+    await first();
+    await setEmails('ada', 'b');
+    await setEmails('bob', 'a');
+    expect(await first()).toMatchObject({ repeated: true, lastRevision: 0 });
+    expect(await holders('login', 'a')).toEqual(['bob']);
+  });
+
+  it('reports a wrong revision before a taken key', async () => {
+    await open();
+    await setEmails('ada', 'a');
+    const expected = { kind: 'exact', revision: 3 };
+    expect(await codeOf(append('bob', 'emails', ['a'], { expected }))).toBe('REVISION_CONFLICT');
+  });
+
+  it('refuses a write to several aggregates as a whole', async () => {
+    await open(createModel([customer, account], [emailIndex()]));
+    await setEmails('ada', 'a');
+    const expected = { kind: 'any' } as const;
+    const streams = [
+      { aggregateType: 'customer', expected, events: [anEvent('tagged', { tag: 'new' })] },
+      { aggregateType, expected, events: [anEvent('emails', ['a'])] },
+    ];
+    const write = node.store.write(aWrite('bob', [], { streams }), anyCall);
+    await expect(write).rejects.toMatchObject(takenBy('ada', 'login', 'a'));
+    expect(await eventsOf(node.store, 'bob')).toEqual([]);
+  });
+
+  it('is asked by a check of appends, which reserves nothing', async () => {
+    await open();
+    await setEmails('ada', 'a');
+    const appends = ['a', 'b'].map((key, at) =>
+      anAccountAppend('bob', 'emails', [key], { appendId: appendIdOf(at) }),
+    );
+    const { checks } = await node.store.checkAppends({ customerId: 'bob', aggregateType, appends }, anyCall);
+    expect(checks).toMatchObject([
+      { status: 'new', hasRules: true, ruleError: takenBy('ada', 'login', 'a') },
+      { status: 'new', hasRules: true, ruleError: undefined },
+    ]);
+    await setEmails('eve', 'b');
+  });
+
+  it('stores a key that is made of the time of its event', async () => {
+    const visit = defineAggregate({
+      type: 'visit',
+      stateVersion: 1,
+      initial: { atMs: 0 },
+      events: { came: { schema: z.object({}), fold: (_, { recordedAtMs }) => ({ atMs: recordedAtMs }) } },
+    });
+    const byTime = defineIndex({
+      name: 'time',
+      version: 1,
+      of: visit,
+      unique: true,
+      keys: ({ atMs }) => [atMs],
+    });
+    let nowMs = Date.now();
+    const clock = { ...systemClock, nowMs: () => ++nowMs };
+    node = await openNode({ database, clock, model: createModel([visit], [byTime]) });
+    await node.store.append(anAppend('ada', [anEvent('came', {})], { aggregateType: 'visit' }), anyCall);
+    expect(await eventsOf(node.store, 'ada', { aggregateType: 'visit' })).toHaveLength(1);
+  });
+
+  it('bounds the keys that writes wait for, and takes others afterwards', async () => {
+    await open();
+    const keys = Array.from({ length: 256 }, (_, key) => `k${key}`);
+    const codes = await Promise.all(
+      Array.from({ length: 70 }, (_, at) => codeOf(setEmails(`c${at}`, ...keys))),
+    );
+    expect(new Set(codes)).toEqual(new Set(['stored', 'KEY_TAKEN', 'RESOURCE_EXHAUSTED']));
+    await setEmails('ada', 'a');
+  });
+});
+
+describe('a write that would make a unique index leave its customer out', () => {
+  it('is refused if a function throws, or the state gets too large', async () => {
+    await open();
+    await setEmails('ada', 'a');
+    await expect(setEmails('ada', 'torn')).rejects.toMatchObject(leftOut('login', 'the address is torn'));
+    await expect(append('ada', 'coupons', ['torn'])).rejects.toMatchObject(leftOut('coupon', 'is torn'));
+    const growth = append('ada', 'noted', { length: LIMITS.stateBytesMax });
+    await expect(growth).rejects.toMatchObject(leftOut('login', 'make the model keep less'));
+    expect(await holders('login', 'a')).toEqual(['ada']);
+  });
+
+  it('is refused past the limit of keys from events', async () => {
+    await open();
+    const coupons = (from: number) => Array.from({ length: 250 }, (_, at) => `k${from + at}`);
+    for (let from = 0; from < LIMITS.eventKeysPerCustomerMax; from += 250)
+      await append('ada', 'coupons', coupons(from));
+    await expect(append('ada', 'coupons', ['more'])).rejects.toMatchObject(leftOut('coupon', '1000 keys'));
+    await append('ada', 'coupons', ['k0']);
+    expect(await holders('coupon', 'k0')).toEqual(['ada']);
+  });
+});
+
+it('while customers are left out, a new key fails and names one, but repairs and other writes go on', async () => {
+  await open(NOT_UNIQUE);
+  await setEmails('ada', 'a');
+  for (const id of ['bob', 'eve']) await setEmails(id, 'torn');
+  await restart();
+  await expect(setEmails('dan', 'd')).rejects.toMatchObject(leftOut('login', 'has left out customer'));
+  await setEmails('ada', 'A');
+  await append('bob', 'noted', { length: 1 });
+  await expect(setEmails('bob', 'a')).rejects.toMatchObject(takenBy('ada', 'login', 'a'));
+  await setEmails('bob', 'b');
+  await expect(setEmails('dan', 'd')).rejects.toMatchObject(leftOut('login', "customer 'eve'"));
+  await setEmails('eve');
+  await setEmails('dan', 'd');
+});
+
+describe('in the first step of a rollout', () => {
+  const exact = createModel([account], [emailIndex({ normalize: undefined })]);
+  const caseless = createModel([account], [emailIndex({ version: 2 })]);
+
+  it('a new unique index refuses nothing yet, and its duplicates block no later write', async () => {
+    await open(withPreviousModel(createModel([account], [emailIndex()]), createModel([account])));
+    await setEmails('ada', 'a');
+    await setEmails('bob', 'a');
+    await restart();
+    await setEmails('bob', 'a', 'b');
+    expect(await codeOf(setEmails('eve', 'a'))).toBe('KEY_TAKEN');
+  });
+
+  it('the earlier version answers while the new one is being built', async () => {
+    await open(exact);
+    await setEmails('ada', 'Ada');
+    await restart(withPreviousModel(caseless, exact));
+    expect(await codeOf(setEmails('bob', 'Ada'))).toBe('KEY_TAKEN');
+    await setEmails('ada', 'Ada', 'other');
+  });
+});
