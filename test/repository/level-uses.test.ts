@@ -18,13 +18,12 @@ const ADVICE =
 
 /** Below the flag's level, these uses keep an old behaviour. */
 const OLD_BEHAVIOURS: UsesByFlag = {
-  uniqueKeys: 1,
+  uniqueKeys: 2,
   countedTimes: 1,
   consentOrder: 1,
   recordedModel: 5,
   anyAggregate: 1,
   wholeSubscriptions: 1,
-  uniqueKeys: 1,
 };
 
 /** These uses refuse, through a table or with an error of their own. */

@@ -322,7 +322,8 @@ export class RuleCheckedWrites {
   #shownTo(principal: string, error: RingfoldError): RingfoldError {
     try {
       const caller = this.#environment.gate.callerOf(principal);
-      if (caller === undefined) return error;
+      // Without accounts, everybody may search, but a write key is public.
+      if (caller === undefined) return principal.startsWith('write-key:') ? withoutKey(error) : error;
       if (isKeyError(error) ? seesKey(caller, error, this.#environment.model) : caller.seesReasonOf(error))
         return error;
     } catch {
