@@ -1,6 +1,6 @@
 /** A unique index refuses a write that would give its customer another customer's key. */
 
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, assert, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { LIMITS } from '../../src/core/limits.js';
 import {
@@ -19,7 +19,7 @@ import { aHistory, aStoredEvent } from '../support/histories.js';
 import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, appendIdOf, aRemove, aWrite, eventsOf } from '../support/store-requests.js';
-import { newDatabase, openNode } from './engine.js';
+import { newDatabase, openNode, openShopNode } from './engine.js';
 import { all } from './view-model.js';
 
 const aggregateType = 'account';
@@ -292,4 +292,32 @@ describe('in the first step of a rollout', () => {
     expect(await codeOf(setEmails('bob', 'Ada'))).toBe('KEY_TAKEN');
     await setEmails('ada', 'Ada', 'other');
   });
+});
+
+it("an index of built-in fields goes on refusing for a customer whose extension's fold fails", async () => {
+  const byEmail = defineIndex({
+    name: 'login',
+    version: 1,
+    of: customer,
+    unique: true,
+    keys: ({ profile }) => [profile.email],
+  });
+  const broken = customer.extend({
+    stateVersion: 1,
+    initial: {},
+    events: { broke: { schema: z.object({}), fold: () => assert.fail('the fold is wrong') } },
+  });
+  const write = (id: string, type: string, data: object) =>
+    node.store.append(anAppend(id, [anEvent(type, data)]), anyCall);
+  node = await openShopNode({ database, model: createModel([broken]) });
+  await write('ada', 'registered', { email: 'ada@example.com' });
+  await write('bob', 'registered', { email: 'bob@example.com' });
+  await write('bob', 'broke', {});
+  await node.close();
+  node = await openShopNode({ database, model: createModel([broken], [byEmail]) });
+  expect(await holders('login', 'bob@example.com')).toEqual(['bob']);
+  await write('bob', 'tagged', { tag: 'new' });
+  expect(await codeOf(write('bob', 'email-changed', { email: 'ada@example.com' }))).toBe('KEY_TAKEN');
+  await write('bob', 'email-changed', { email: 'new@example.com' });
+  expect(await codeOf(write('ada', 'email-changed', { email: 'new@example.com' }))).toBe('KEY_TAKEN');
 });

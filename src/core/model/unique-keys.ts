@@ -33,15 +33,17 @@ export function byVersion(one: Index, other: Index): number {
   return one.version - other.version;
 }
 
-/**
- * Leaves out the indexes that certainly get no new key.
- * @param stored the stream's state, undefined if it has no events, or why it cannot be folded
- * @throws any failure but FOLD_FAILED
- */
+export interface StreamState {
+  readonly aggregate: Aggregate;
+  /** Undefined if the stream has no events, and an error if it cannot be folded. */
+  readonly stored: unknown;
+}
+
+/** Leaves out the indexes that certainly get no new key. @throws any failure but FOLD_FAILED */
 export function keyChangesOf(
   indexes: readonly Index[],
-  aggregate: Aggregate,
-  { customerId, stored }: { customerId: string; stored: unknown },
+  customerId: string,
+  { aggregate, stored }: StreamState,
   events: readonly NewEvent[],
 ): KeyChange[] {
   const states = [stored ?? aggregate.initial];
@@ -64,7 +66,7 @@ export function keyChangesOf(
   const changeOf = (index: Index): KeyChange => {
     if (index.keysOfEvent !== undefined) {
       const keys = textsOf(() => events.flatMap((event, at) => keysOfEvent(index, event, at)));
-      return { index, keys, areNew: false };
+      return { index, keys, areNew: stored === undefined };
     }
     const before = stored === undefined ? [] : textsOf(() => index.keysOf(stateAfter(0), customerId));
     const after = textsOf(() => finalKeys(index));

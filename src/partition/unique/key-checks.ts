@@ -8,7 +8,12 @@ import type { Model } from '../../core/model/model.js';
 import { LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import { isOutgoing } from '../../core/model/rollout.js';
 import type { NewEvent } from '../../core/model/rules.js';
-import { type KeyChange, keyChangesOf, modelFailureIn } from '../../core/model/unique-keys.js';
+import {
+  type KeyChange,
+  keyChangesOf,
+  modelFailureIn,
+  type StreamState,
+} from '../../core/model/unique-keys.js';
 import type { Index } from '../../core/model/view-types.js';
 import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
@@ -23,6 +28,11 @@ import type { ViewsJob } from '../views/views-job.js';
 import { changesKeys, keyHashOf } from './recent-keys.js';
 
 const LEFT_OUT = latin1Text(LEFT_OUT_KEY);
+/** A lookup by time is not cached, so a state with only the built-in fields cannot pass for the whole one. */
+const UNCACHED = { kind: 'time', timeMs: Number.POSITIVE_INFINITY } as const;
+
+/** Thrown if a split, a restore or a change of leader has overtaken a write before its entry was offered. */
+export const OVERTAKEN = new RingfoldError('UNAVAILABLE', 'the write must be decided again');
 
 /** The keys that a write adds to one index, in any of its versions. */
 export interface NewKeys {
@@ -59,6 +69,14 @@ export interface KeyEnvironment {
   keyReserver: KeyReserver;
 }
 
+export type OtherStates = ReadonlyMap<Index, StreamState>;
+
+interface KeyStates {
+  /** The model's own state, as in `StreamState`. */
+  readonly stored: unknown;
+  readonly others: OtherStates | undefined;
+}
+
 /** An entry that the rules allow, and its changes to unique indexes that need a check. */
 export interface Decision {
   readonly entry: AppendEntry;
@@ -81,12 +99,14 @@ export class KeyChecks {
   readonly #environment: KeyEnvironment;
   readonly #copy: PartitionCopy;
   readonly #views: ViewsJob;
+  readonly #lookups: Lookups;
   readonly #previousLookups: Pick<Lookups, 'find'> | undefined;
 
   constructor(environment: KeyEnvironment, copy: PartitionCopy, lookups: Lookups, views: ViewsJob) {
     this.#environment = environment;
     this.#copy = copy;
     this.#views = views;
+    this.#lookups = lookups;
     this.#previousLookups = environment.model.previous && lookups.forPreviousModel();
   }
 
@@ -100,61 +120,70 @@ export class KeyChecks {
     return false;
   }
 
-  /** By aggregate type: the states for the versions that only the previous model of a rollout has, as in `keyChangesOf`. */
-  async previousStates({ streams }: AppendEntry, address: CustomerAddress): Promise<Map<string, unknown>> {
-    const { model } = this.#environment;
-    const states = new Map<string, unknown>();
-    for (const { aggregateType } of streams.filter((stream) => this.#indexesOf(stream, true).length > 0)) {
+  /**
+   * Folds the states of the indexes that are not derived from the model's own state. These are the versions that only the
+   * previous model of a rollout has, and the indexes of built-in fields if an extension's fold fails.
+   * @param hasFailed whether the model cannot fold the stream of this aggregate
+   */
+  async otherStates(
+    { streams }: AppendEntry,
+    address: CustomerAddress,
+    hasFailed: (type: string) => boolean,
+  ): Promise<OtherStates> {
+    const { model, uniqueIndexes } = this.#environment;
+    const states = new Map<Index, StreamState>();
+    for (const index of uniqueIndexes.filter((one) => streams.some((stream) => changesKeys(stream, one)))) {
+      const type = index.aggregateType;
+      const isPrevious = isOutgoing(model, index);
+      const isSpared = hasFailed(type) && !index.needsExtension && index.keysOfEvent === undefined;
+      const aggregate = isPrevious
+        ? model.previous!.aggregate(type)
+        : isSpared && model.aggregate(type).hooks?.builtInPart;
+      if (!aggregate) continue;
       const find = async () =>
-        await this.#previousLookups!.find(address, model.previous!.aggregate(aggregateType), undefined);
-      const state = await new PartitionScope(this.#copy).read(find).then(stateIn, modelFailureIn);
-      // These versions stop at an event of the second step, so they have no keys to reserve.
-      if (!(state instanceof RingfoldError && state.code === 'MODEL_OUTDATED'))
-        states.set(aggregateType, state);
+        await (isPrevious
+          ? this.#previousLookups!.find(address, aggregate, undefined)
+          : this.#lookups.find(address, aggregate, UNCACHED));
+      const stored = await new PartitionScope(this.#copy).read(find).then(stateIn, modelFailureIn);
+      states.set(index, { aggregate, stored });
     }
     return states;
   }
 
-  /** @param states `current` as in `keyChangesOf` */
   changesOf(
     customerId: string,
     stream: StreamAppend,
-    {
-      current,
-      previous,
-    }: { readonly current: unknown; readonly previous?: ReadonlyMap<string, unknown> | undefined },
+    { stored, others }: KeyStates,
     events: readonly NewEvent[],
   ): KeyChange[] {
-    const { model } = this.#environment;
-    const type = stream.aggregateType;
+    const { model, uniqueIndexes } = this.#environment;
+    const own = uniqueIndexes.filter((index) => changesKeys(stream, index) && !others?.has(index));
     const changes = keyChangesOf(
-      this.#indexesOf(stream, false),
-      model.aggregate(type),
-      { customerId, stored: current },
+      own,
+      customerId,
+      { aggregate: model.aggregate(stream.aggregateType), stored },
       events,
     );
-    if (!previous?.has(type)) return changes;
-    const before = { customerId, stored: previous.get(type) };
-    return [
-      ...changes,
-      ...keyChangesOf(this.#indexesOf(stream, true), model.previous!.aggregate(type), before, events),
-    ];
+    for (const [index, other] of others ?? []) {
+      // The previous model's indexes stop at an event of the second step, so they have no keys to reserve.
+      const hasStopped = other.stored instanceof RingfoldError && other.stored.code === 'MODEL_OUTDATED';
+      if (changesKeys(stream, index) && !(hasStopped && isOutgoing(model, index)))
+        changes.push(...keyChangesOf([index], customerId, other, events));
+    }
+    return changes;
   }
 
   /** Returns the error with which a unique index would refuse these events now. */
   async preview(
     customerId: string,
     stream: StreamAppend,
-    current: unknown,
+    states: KeyStates,
     events: readonly NewEvent[],
     context: CallContext,
   ): Promise<RingfoldError | undefined> {
     if (!this.concerns(stream)) return undefined;
     try {
-      const newKeys = await this.#newKeys(
-        customerId,
-        this.changesOf(customerId, stream, { current }, events),
-      );
+      const newKeys = await this.#newKeys(customerId, this.changesOf(customerId, stream, states, events));
       await this.#environment.keyReserver.checkFree({ customerId, newKeys, context });
       return undefined;
     } catch (thrown) {
@@ -162,14 +191,13 @@ export class KeyChecks {
     }
   }
 
-  /** Offers the entry while its new keys are reserved. @throws as `KeyReserver.reserve` */
+  /** Offers the entry while its new keys are reserved. @throws OVERTAKEN, and as `KeyReserver.reserve` */
   async store<Result>(first: Decision, write: CheckedWrite<Result>): Promise<Result> {
     const copy = this.#copy;
     const { customerId, stampedAtMs } = first.entry;
     const { signal } = copy;
     const check = () => {
-      if (signal.aborted) throw signal.reason;
-      if (copy.log.tenure !== write.tenure) throw ownerChanged();
+      if (signal.aborted || copy.log.tenure !== write.tenure) throw OVERTAKEN;
     };
     const newKeys = await this.#newKeys(customerId, first.changes);
     const release = await this.#environment.keyReserver.reserve({
@@ -192,13 +220,6 @@ export class KeyChecks {
     }
   }
 
-  #indexesOf(stream: StreamAppend, areOutgoing: boolean): Index[] {
-    const { uniqueIndexes, model } = this.#environment;
-    return uniqueIndexes.filter(
-      (index) => changesKeys(stream, index) && isOutgoing(model, index) === areOutgoing,
-    );
-  }
-
   /** @throws FOLD_FAILED if an index would leave the customer out; as `ViewsJob.keysOf` */
   async #newKeys(customerId: string, changes: readonly KeyChange[]): Promise<NewKeys[]> {
     const byIndex = new Map<string, NewKeys>();
@@ -215,8 +236,13 @@ export class KeyChecks {
   }
 
   async #storedKeys(customerId: string, { index, keys }: KeyChange): Promise<string[]> {
-    const read = async (mayLag: boolean) =>
-      (await this.#views.keysOf(index, customerId, mayLag)).map((key) => latin1Text(withoutAmount(key)));
+    const read = async (mayLag: boolean) => {
+      const stored = await this.#views.keysOf(index, customerId, mayLag).catch((thrown) => {
+        throw RingfoldError.from(thrown).code === 'FOLD_FAILED' ? keysUnknown(index.name, thrown) : thrown;
+      });
+      // A build will leave out a customer whose present keys are unknown.
+      return stored?.map((key) => latin1Text(withoutAmount(key))) ?? (index.keysOfEvent ? [] : [LEFT_OUT]);
+    };
     if (index.keysOfEvent === undefined || !Array.isArray(keys)) return await read(false);
     // No event frees such a key, so an index that lags can show that all keys are old.
     const known = await read(true);
@@ -243,9 +269,4 @@ function haveSameKeys(some: readonly KeyChange[], others: readonly KeyChange[]):
       changes.map(({ index, keys }) => [index.name, index.version, Array.isArray(keys) && keys]),
     );
   return textOf(some) === textOf(others);
-}
-
-function ownerChanged(): RingfoldError {
-  const message = 'the owner has changed while the keys were checked; nothing was stored; try again';
-  return new RingfoldError('UNAVAILABLE', message);
 }

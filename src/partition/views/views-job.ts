@@ -178,9 +178,14 @@ export class ViewsJob implements Job {
     return this.latest?.isOpen ? this.latest.counted(view, index) : undefined;
   }
 
-  /** A customer's stored keys in an author's index. @throws as `read`, unless the answer may lag */
-  async keysOf(index: Index, customerId: string, mayLag: boolean): Promise<readonly Uint8Array[]> {
+  /** A customer's stored keys in an author's index. Undefined while it is being built. @throws as `read` */
+  async keysOf(
+    index: Index,
+    customerId: string,
+    mayLag: boolean,
+  ): Promise<readonly Uint8Array[] | undefined> {
     const scope = new PartitionScope(this.copy);
+    if (!isBuilt(scope, index)) return undefined;
     const untilMs = scope.clock.monotonicMs() + COUNT_PATIENCE_MS;
     const record = mayLag
       ? this.checkpointAt(index, 0)

@@ -20,7 +20,7 @@ import type { CustomerReads } from '../read/customer-reads.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
 import { movedOn } from '../split/moved-customer-error.js';
-import type { Decision, KeyChecks } from '../unique/key-checks.js';
+import { type Decision, type KeyChecks, type OtherStates, OVERTAKEN } from '../unique/key-checks.js';
 import { advance, firstRefusal, type NewCommit, newCommit } from './apply-append.js';
 import type { Answerer, EntryRuns, WriteCall } from './entry-runs.js';
 
@@ -44,8 +44,6 @@ export interface RuleEnvironment {
 
 /** By aggregate type: each state that an entry's rules and unique indexes need, or why they cannot have it. */
 type States = ReadonlyMap<string, GetResult | RingfoldError>;
-/** By aggregate type: as `KeyChecks.previousState`. */
-type PreviousStates = ReadonlyMap<string, unknown> | undefined;
 
 /**
  * Proposes the entries that the model's rules allow. Replicas can have different models, so rules run on the owner and
@@ -112,8 +110,8 @@ export class RuleCheckedWrites {
   }
 
   /**
-   * Runs the rules and the checks of keys on new entries for one stream, and proposes nothing. Each entry is judged on the stored states and the
-   * earlier entries that were allowed.
+   * Runs the rules and the checks of keys on new entries for one stream, and proposes nothing. Each entry is judged on
+   * the stored states and the earlier entries that were allowed.
    * @returns the refusal, if any, for each entry that is checked
    */
   async preview(
@@ -136,6 +134,7 @@ export class RuleCheckedWrites {
       .map((type) => ({ ...this.#stored(type, states), earlierEvents: [] }));
     let failure = states.values().find((read) => read instanceof RingfoldError);
     let state = this.#stored(aggregate.type, states).storedState;
+    const others = await this.#otherStates(first, address, states);
     const allowedIds = new Set<string>();
     const slice = new TimeSlice(copy.clock, 'rules');
     for (const entry of entries) {
@@ -147,13 +146,13 @@ export class RuleCheckedWrites {
       const events = eventsOf(entry, commit);
       const rules = this.#rulesFor(stream);
       if (this.#isChecked(stream)) {
-        const current = failure ?? (headOf(customer, aggregate.type) && state);
+        const stored = failure ?? (headOf(customer, aggregate.type) && state);
         const error =
           (rules &&
             (failure
               ? rules.withoutState(failure, events)
               : failureOf(() => rules.check(state, events, readStreams)))) ??
-          (await this.#keys?.preview(entry.customerId, stream, current, events, context));
+          (await this.#keys?.preview(entry.customerId, stream, { stored, others }, events, context));
         errors.set(entry, error && this.#shownTo(context.principal, error));
         if (error !== undefined) continue;
       }
@@ -191,9 +190,10 @@ export class RuleCheckedWrites {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       const { tenure } = copy.log;
       const states = await this.#statesOf(entry, call.hash, call.context);
-      const previous = this.#environment.model.previous && (await this.#keys?.previousStates(entry, address));
+      const loading = this.#otherStates(entry, address, states);
+      const others = loading && (await loading);
       const decideNow = () =>
-        copy.clock.scheduler.record('rules', () => this.#decide(entry, address, states, previous));
+        copy.clock.scheduler.record('rules', () => this.#decide(entry, address, states, others));
       const decide = () => withRows(copy, () => copy.guard(decideNow));
       const decided = await decide();
       // Try again if the state is outdated or the leadership has changed. Another leader may have redacted an event,
@@ -205,10 +205,13 @@ export class RuleCheckedWrites {
         return await this.#keys!.store(decided, { context: call.context, tenure, decide, offer });
       } catch (thrown) {
         // If the caller's own expectation has failed, the next attempt reports that.
-        if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
+        if (thrown !== OVERTAKEN && RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
       }
     }
-    throw new RingfoldError('UNAVAILABLE', 'the stream kept changing while its rules ran; try again');
+    throw new RingfoldError(
+      'UNAVAILABLE',
+      'the stream kept changing while it was checked; nothing was stored; try again',
+    );
   }
 
   /**
@@ -237,6 +240,18 @@ export class RuleCheckedWrites {
     return states;
   }
 
+  #otherStates(
+    entry: AppendEntry,
+    address: CustomerAddress,
+    states: States,
+  ): Promise<OtherStates> | undefined {
+    const hasFailed = (type: string) => states.get(type) instanceof RingfoldError;
+    const areNeeded =
+      this.#environment.model.previous !== undefined ||
+      entry.streams.some(({ aggregateType }) => hasFailed(aggregateType));
+    return areNeeded ? this.#keys?.otherStates(entry, address, hasFailed) : undefined;
+  }
+
   /** A stream that has no events has the initial state. */
   #stored(aggregateType: string, states: States) {
     const aggregate = this.#environment.model.aggregate(aggregateType);
@@ -250,7 +265,7 @@ export class RuleCheckedWrites {
     entry: AppendEntry,
     address: CustomerAddress,
     states: States,
-    previous: PreviousStates,
+    others: OtherStates | undefined,
   ): Decision | undefined {
     const { customers, keys } = this.#copy;
     this.#copy.checkServing();
@@ -295,8 +310,8 @@ export class RuleCheckedWrites {
       rules?.check(storedState, newEvents, readStreams!);
       if (!this.#keys?.concerns(stream)) continue;
       const read = states.get(aggregateType);
-      const current = read instanceof RingfoldError ? read : headOf(customer, aggregateType) && storedState;
-      changes.push(...this.#keys.changesOf(entry.customerId, stream, { current, previous }, newEvents));
+      const stored = read instanceof RingfoldError ? read : headOf(customer, aggregateType) && storedState;
+      changes.push(...this.#keys.changesOf(entry.customerId, stream, { stored, others }, newEvents));
     }
     const decided = { ...entry, streams };
     if (guards.length > 0) decided.guards = [...(entry.guards ?? []), ...guards];
@@ -317,7 +332,8 @@ export class RuleCheckedWrites {
   }
 
   /**
-   * Hides a rule's reason from a caller who may not read the states, and a key from one who may not search its index. The owner does this, so it covers every port.
+   * Hides a rule's reason from a caller who may not read the states, and a key from one who may not search its index.
+   * The owner does this, so it covers every port.
    */
   #shownTo(principal: string, error: RingfoldError): RingfoldError {
     try {

@@ -14,6 +14,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { countedAtMs } from '../../core/event-time.js';
 import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
+import { encodeState } from '../../core/model/encode-state.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import type { Model } from '../../core/model/model.js';
 import { modelCodeFingerprint } from '../../core/model/state-code.js';
