@@ -6,7 +6,7 @@
  * commit waits until one of them has flushed it. So both systems keep three copies, and acknowledge with two.
  *
  * Ids and addresses are scattered, and come from a fixed seed. At the end, each system must find every customer by
- * their address.
+ * their address, and must refuse a taken one.
  *
  * The comparison has these limits:
  * - No two callers want the same address, so nobody waits for a rival.
@@ -29,6 +29,7 @@ import { warmUpText } from '../warm-up.js';
 
 const CALLERS = [1, 64];
 const ID_BYTES = 16;
+const UNIQUE_VIOLATION = '23505';
 
 export const uniqueScenario = scenarioOf('unique', 1, 'one node');
 export const uniqueOnThreeNodesScenario = scenarioOf('unique-three-nodes', 3, 'three nodes');
@@ -75,6 +76,8 @@ interface Accounts {
   register(customerId: string, email: string): Promise<unknown>;
   /** Every address in the index, with its customer. */
   holders(): Promise<readonly { key: unknown; customerId: string }[]>;
+  /** The `code` of the error that refuses a taken address. */
+  readonly takenCode: string;
 }
 
 function registering(accounts: Accounts): Omit<Contender, 'pids' | 'stop'> {
@@ -99,6 +102,13 @@ function registering(accounts: Accounts): Omit<Contender, 'pids' | 'stop'> {
         holders.every(({ key, customerId }) => key === emailOf(customerId)),
         'each address finds its customer',
       );
+      const refusal = await accounts
+        .register('latecomer', emailOf(holders[0]!.customerId).toUpperCase())
+        .then(
+          () => 'no error',
+          (error) => error.code,
+        );
+      checkThat(refusal === accounts.takenCode, `a taken address gives ${refusal}`);
     },
   };
 }
@@ -112,6 +122,7 @@ async function onRingfold(client: Client): Promise<Omit<Contender, 'pids' | 'sto
     register: (customerId, email) =>
       client.append(customerId, { type: 'registered', data: { email } }, { aggregate: 'account' }),
     holders,
+    takenCode: 'KEY_TAKEN',
   });
 }
 
@@ -169,5 +180,6 @@ function onPostgresql(pool: pg.Pool, how: string): Omit<Contender, 'pids' | 'sto
         values: [customerId, email, JSON.stringify({ email })],
       }),
     holders: async () => (await pool.query(HOLDERS)).rows,
+    takenCode: UNIQUE_VIOLATION,
   });
 }
