@@ -441,8 +441,18 @@ export interface CustomerHistory extends RemovalGuarded {
   undoesRemovalsSinceMs?: number;
   /** For `restore`: the appends among `events` that return after a removal. */
   returningAppends?: readonly ReturningAppend[];
+  /** For `restore`: first fail with KEY_TAKEN if another customer has a key of these events. */
+  keyCheck?: KeyCheck;
   /** Only lists of removals have this field, so that the redactions can be applied to earlier backups. */
   redactions?: readonly Redaction[];
+}
+
+/** Consecutive events of a stream, which are not stored. A last check without events covers the final state. */
+export interface KeyCheck {
+  aggregateType: string;
+  events: readonly RecordedEvent[];
+  /** From the result of the stream's previous check. Empty in the first. */
+  continuation: string;
 }
 
 /** An append that keeps its time, its ids for consumers, and its place in totals. */
@@ -500,6 +510,8 @@ export interface UndoneRemoval {
 
 /** Counts what became of a restored history. */
 export interface RestoreResult {
+  /** With `keyCheck`. Absent if no unique index needs the stream. */
+  continuation?: string;
   /** With `undoesRemovalsSinceMs`. Absent if there was no such removal, or the cluster cannot lift it. */
   undoneRemoval?: UndoneRemoval;
   /** With `settlesSales`: the sales that cannot move to their holder, or that a person's removal has suppressed. */

@@ -252,7 +252,7 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     try {
       checkFitsPreviousModel(history, this.options.model);
       const restored = withBackfills(withNewestStates(history, writingModel(this.options.model)));
-      return await partition.histories.restore(restored, context);
+      return await partition.histories.restore(restored, partition.views, context);
     } finally {
       this.budget.giveBack(sizeBytes);
     }

@@ -8,6 +8,7 @@ import type {
   EarlierState,
   ExportChunk,
   ExportRequest,
+  KeyCheck,
   KnownAppend,
   RemovedAppend,
   RestoreResult,
@@ -63,6 +64,7 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
     values,
     removedValueVersion,
     earlierStates,
+    keyCheck,
   } = history;
   return {
     customerId,
@@ -85,6 +87,7 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
       earlierAppendIds: [...one.earlierAppendIds],
     })),
     redactions: history.redactions?.map(redactionToWire),
+    keyCheck: keyCheck && { ...keyCheck, events: keyCheck.events.map(recordedEventToWire) },
   };
 }
 
@@ -112,6 +115,16 @@ function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory 
     }),
     ...(message.revivesValues && { revivesValues: true }),
     ...(message.redactions.length > 0 && { redactions: message.redactions.map(redactionFromWire) }),
+    ...(message.keyCheck && { keyCheck: keyCheckFromWire(message.keyCheck) }),
+  };
+}
+
+function keyCheckFromWire(message: ringfold.v1.CustomerHistory.IKeyCheck): KeyCheck {
+  const { aggregateType, events, continuation } = message as ringfold.v1.CustomerHistory.KeyCheck;
+  return {
+    aggregateType,
+    continuation,
+    events: (events as ringfold.v1.RecordedEvent[]).map(recordedEventFromWire),
   };
 }
 
@@ -171,6 +184,7 @@ function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): RestoreRe
     values: message.values ?? 0,
     repeatedValues: message.repeatedValues ?? 0,
     removedValues: message.removedValues ?? 0,
+    ...(message.continuation && { continuation: message.continuation }),
     ...(message.undoneRemoval && { undoneRemoval: undoneRemovalFromWire(message.undoneRemoval) }),
     ...(message.doubtfulSales ? { doubtfulSales: message.doubtfulSales } : {}),
     ...(message.doubtfulProjections?.length && { doubtfulProjections: message.doubtfulProjections }),

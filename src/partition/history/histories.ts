@@ -17,7 +17,6 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import type { Model } from '../../core/model/model.js';
 import type { Digest } from '../../ports/digest.js';
 import { checkGuard } from '../erasure/check-removal-guard.js';
 import type { PartitionCopy } from '../partition-copy.js';
@@ -26,13 +25,15 @@ import type { Positions } from '../read/session-positions.js';
 import { restoreStatesBefore, withStatesBefore } from '../retention/exported-truncations.js';
 import { hashAfterSlot } from '../rows/keys.js';
 import { movedOn } from '../split/moved-customer-error.js';
+import type { KeyEnvironment } from '../unique/key-checks.js';
+import type { ViewsJob } from '../views/views-job.js';
+import { checkRestoredKeys } from './check-restored-keys.js';
 import { exportHistories, livingCustomer } from './export-history.js';
 import { type RestoredCounts, type RestoreOptions, restoreHistory } from './restore-history.js';
 import { restoreValues } from './restore-values.js';
 import { snapshotHistories } from './snapshot-history.js';
 
-interface HistoriesEnvironment {
-  model: Model;
+interface HistoriesEnvironment extends KeyEnvironment {
   digest: Digest;
 }
 
@@ -78,19 +79,23 @@ export class Histories {
   }
 
   /** Stores an exported history. Like a write, it outlasts a split if its customer stays. */
-  async restore(history: CustomerHistory, context: CallContext): Promise<RestoreResult> {
+  async restore(history: CustomerHistory, views: ViewsJob, context: CallContext): Promise<RestoreResult> {
     const { copy } = this;
     const { digest } = this.environment;
     copy.checkServing();
     if (!copy.keys.has(history.customerHash)) throw movedOn();
     checkGuard(history, history.customerHash, copy);
+    const { customerId, keyCheck } = history;
+    const continuation =
+      keyCheck && (await checkRestoredKeys(this.environment, views, { ...keyCheck, customerId }, context));
     const options = { copy, digest, context, stampedAtMs: copy.clock.nowMs() };
     if (history.events.some(({ stateBefore }) => stateBefore !== undefined))
       await restoreStatesBefore(history, options);
     const scope = new PartitionScope(copy);
     try {
       const counts = await restoreCustomer(history, options);
-      return resultOf(counts, this.positions.writeToken(history.customerHash, counts.index));
+      const result = resultOf(counts, this.positions.writeToken(history.customerHash, counts.index));
+      return continuation === undefined ? result : { ...result, continuation };
     } catch (thrown) {
       throw scope.report(thrown);
     }

@@ -463,6 +463,11 @@ class CustomerHistory(_Message):
         origin_revision: int
         earlier_append_ids: Sequence[bytes]
         def __init__(self, *, append_id: bytes | None = ..., origin_append_id: bytes | None = ..., origin_revision: int | None = ..., earlier_append_ids: Sequence[bytes] | None = ...) -> None: ...
+    class KeyCheck(_Message):
+        aggregate_type: str
+        events: Sequence[RecordedEvent]
+        continuation: str
+        def __init__(self, *, aggregate_type: str | None = ..., events: Sequence[RecordedEvent] | None = ..., continuation: str | None = ...) -> None: ...
     class EarlierState(_Message):
         aggregate_type: str
         revision: int
@@ -493,7 +498,8 @@ class CustomerHistory(_Message):
     settles_sales: bool
     undoes_removals_since_ms: int
     returning_appends: Sequence[CustomerHistory.ReturningAppend]
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ..., settles_sales: bool | None = ..., undoes_removals_since_ms: int | None = ..., returning_appends: Sequence[CustomerHistory.ReturningAppend] | None = ...) -> None: ...
+    key_check: CustomerHistory.KeyCheck
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ..., not_removed_after: int | None = ..., settles_sales: bool | None = ..., undoes_removals_since_ms: int | None = ..., returning_appends: Sequence[CustomerHistory.ReturningAppend] | None = ..., key_check: CustomerHistory.KeyCheck | None = ...) -> None: ...
 
 class RestoreRequest(_Message):
     customers: Sequence[CustomerHistory]
@@ -528,7 +534,8 @@ class RestoredHistory(_Message):
     doubtful_sales: int
     undone_removal: UndoneRemoval
     doubtful_projections: Sequence[str]
-    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ..., doubtful_sales: int | None = ..., undone_removal: UndoneRemoval | None = ..., doubtful_projections: Sequence[str] | None = ...) -> None: ...
+    continuation: str
+    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ..., doubtful_sales: int | None = ..., undone_removal: UndoneRemoval | None = ..., doubtful_projections: Sequence[str] | None = ..., continuation: str | None = ...) -> None: ...
 
 class UndoneRemoval(_Message):
     removed_ids: Sequence[str]

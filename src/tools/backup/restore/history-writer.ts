@@ -15,7 +15,7 @@ export const WRITER_COUNT = 8;
  */
 const BATCH_APPENDS_MAX = 100;
 /** The size limit of one request. A single append may exceed it. */
-const BATCH_BYTES_MAX = 512 * 1024;
+export const BATCH_BYTES_MAX = 512 * 1024;
 /** The approximate size of an event without its data. */
 const EVENT_BYTES = 150;
 const REMOVED_APPEND_BYTES = 50;
@@ -145,7 +145,7 @@ function appendsIn({ events, values = [] }: CustomerHistory): number {
   return Math.max(1, count);
 }
 
-function sizeBytesOf({
+export function sizeBytesOf({
   events,
   values = [],
   removals,

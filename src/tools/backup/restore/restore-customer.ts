@@ -1,4 +1,5 @@
 import type { CallOptions } from '../../../client/types.js';
+import { orThrow } from '../../../codec/method.js';
 import { CUSTOMER } from '../../../core/access/caller.js';
 import type {
   CustomerHistory,
@@ -18,7 +19,14 @@ import { HistoryOptOuts } from '../merge/additions.js';
 import { mergedHistories, partOf } from '../merge/merged-histories.js';
 import { SingleCustomerReader } from '../merge/single-customer-reader.js';
 import type { OptOut } from '../removals/opt-outs.js';
-import { HistoryWriter, noTotals, type RestoredTotals, type RestoreTarget } from './history-writer.js';
+import {
+  BATCH_BYTES_MAX,
+  HistoryWriter,
+  noTotals,
+  type RestoredTotals,
+  type RestoreTarget,
+  sizeBytesOf,
+} from './history-writer.js';
 
 export interface RestoreCustomerOptions {
   /** The redactions since the backup. Unlike a removal, a redaction is never undone. */
@@ -47,7 +55,8 @@ export interface BackedUpCustomer {
  * applied, because the purpose is to undo a removal. The node then lifts that removal's suppressions.
  *
  * @returns undefined if the backup does not have the customer
- * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events
+ * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events;
+ *   KEY_TAKEN if another customer has a key that this one would get. Nothing is stored then
  */
 export function restoreCustomer(options: RestoreCustomerOptions): ReturnType<typeof restoreBackedUp> {
   const { chain, customerId } = options;
@@ -99,6 +108,7 @@ export async function restoreBackedUp(
     const count = newer.get(aggregateType) ?? 0;
     if (count > 0) throw wouldComeAfter(customerId, aggregateType, count);
   }
+  for (const aggregateType of missing) await checkKeys(backedUp, aggregateType, options);
   const totals = noTotals();
   /** Counted here, because a node answers the retry of a stored write with "already there". */
   const known = { repeatedEvents: 0, repeatedValues: 0, movedEvents: 0 };
@@ -144,6 +154,31 @@ export async function restoreBackedUp(
     ...(doubtfulProjections.size > 0 && { doubtfulProjections: [...doubtfulProjections] }),
     ...(undoneRemoval && { undoneRemoval }),
   };
+}
+
+/** Lets the owner fold the backup's stream, and look for other holders of its unique keys. */
+async function checkKeys(
+  backedUp: BackedUpCustomer,
+  aggregateType: string,
+  { client, customerId, callOptions, redactions = [] }: Omit<RestoreCustomerOptions, 'chain' | 'untilMs'>,
+): Promise<void> {
+  const events: RecordedEvent[] = [];
+  let continuation = '';
+  let sizeBytes = 0;
+  /** Returns whether a unique index needs the stream. */
+  const send = async () => {
+    const keyCheck = { aggregateType, events: events.splice(0), continuation };
+    const [outcome] = await client.restore([{ ...emptyHistory(customerId), keyCheck }], callOptions);
+    [continuation, sizeBytes] = [orThrow(outcome!).continuation ?? '', 0];
+    return continuation !== '';
+  };
+  for await (const history of backedUp.histories()) {
+    if (sizeBytes > BATCH_BYTES_MAX && !(await send())) return;
+    const own = history.events.filter((event) => event.aggregateType === aggregateType);
+    events.push(...own.map((event) => redactedEvent(event, event, redactions)));
+    sizeBytes += sizeBytesOf({ ...history, events: own });
+  }
+  if (await send()) await send();
 }
 
 /** Gives a backup's events the append ids that they get in the cluster, and lists the appends that return. */
