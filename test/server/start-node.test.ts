@@ -26,6 +26,24 @@ describe('definitions for startNode', () => {
     await expect.poll(() => client.find('by-name', 'Ada').toArray()).toMatchObject([{ customerId: 'ada' }]);
   });
 
+  it('include a unique index, which refuses a taken key', async () => {
+    const login = defineIndex({
+      name: 'login',
+      version: 1,
+      of: customer,
+      unique: true,
+      keys: ({ profile }) => [profile.email],
+    });
+    await using node = await startNode({ ...IN_MEMORY, aggregates: [login] });
+    await using client = connect(node.address);
+    const registered = { type: 'registered', data: { email: 'ada@example.com' } };
+    await client.append('ada', registered);
+    await expect(client.append('eve', registered)).rejects.toMatchObject({
+      code: 'KEY_TAKEN',
+      details: { index: 'login', holder: 'ada' },
+    });
+  });
+
   it.each(['indexes', 'projections', 'model'])(
     'in `%s` get an error that says where they go',
     async (name) => {

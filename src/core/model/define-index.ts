@@ -65,8 +65,9 @@ interface IndexOptions<Of extends Aggregate> {
    */
   events?: readonly EventTypeOf<Of>[];
   /**
-   * Declares that no two customers should share a key. An index cannot refuse an append, so a search still finds every
-   * customer with the key. Default: false.
+   * Refuses a write with `KEY_TAKEN` if it would give its customer a key that another customer has. A write with a new
+   * key needs every partition. A customer's writes of the index's events take turns, so list `events`. Duplicates that
+   * exist already stay. See docs/reference/models.md#unique-keys. Default: false.
    */
   unique?: boolean;
   /**
