@@ -24,7 +24,10 @@ import { HolderSearches, type HolderSearchesOptions } from './holder-searches.js
 
 /** New keys of unique indexes that a node's writes may wait for or hold. Past this limit, a write fails as retryable. */
 const CLAIMED_KEYS_MAX = 16_384;
-/** After this time, a write whose keys are still undecided fails as retryable. It covers a routine failover. */
+/**
+ * It covers a routine failover.
+ * @limit write Time after which a write with a new key of a unique index stops asking the partitions. It fails with `UNAVAILABLE`, and the clients try again.
+ */
 const WAIT_MS_MAX = 3000;
 /** The wait ends before the deadline, so that the caller learns its cause. */
 const DEADLINE_SHARE_MAX = 0.8;
