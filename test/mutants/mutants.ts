@@ -32,6 +32,7 @@ import { RETENTION_BUGS } from './planted/retention.js';
 import { SPLIT_BUGS } from './planted/splits.js';
 import { STORAGE_BUGS } from './planted/storage.js';
 import { SUBSCRIPTION_BUGS } from './planted/subscriptions.js';
+import { UNIQUE_KEY_BUGS } from './planted/unique-keys.js';
 import { VALUE_BUGS } from './planted/values.js';
 import { VIEW_BUGS } from './planted/views.js';
 import { LOG_BUGS } from './planted/write-ahead-log.js';
@@ -50,6 +51,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...RETENTION_BUGS,
   ...SUBSCRIPTION_BUGS,
   ...VIEW_BUGS,
+  ...UNIQUE_KEY_BUGS,
   ...VALUE_BUGS,
   ...SPLIT_BUGS,
   ...CONSUMER_BUGS,

@@ -49,6 +49,7 @@ export const LAWS: Files = {
     'sim/views/views',
     'examples/billing',
   ],
+  'No two customers get one key of a unique index': ['sim/keys/keys'],
   'No call waits for a pass over the store': ['scenarios/growth'],
   'Only what the manual lists grows with age': ['scenarios/long-life/long-life'],
   'A cache or a codec changes no answer': [

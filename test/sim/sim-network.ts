@@ -31,6 +31,8 @@ export class SimNetwork {
   options: NetworkOptions;
   /** Called in order of time; the simulation's own eyes. */
   onFrameSent: FrameListener = () => undefined;
+  /** Each returns a frame without the messages that it loses. */
+  readonly frameFilters = new Set<(frame: Uint8Array) => Uint8Array>();
   /** All that is sent in bulk. */
   readonly snapshots = new SnapshotsUnderWay();
   /** By address. */

@@ -75,7 +75,9 @@ export class SimPeerTransport implements PeerTransport, NetworkEndpoint {
     if (frame.length > this.network.options.messageSizeBytesMax) return false;
     this.network.trace.event(this.nodeId, 'send', frame);
     this.network.onFrameSent(this.nodeId, nodeId, frame);
-    return this.sendWithFaults({ nodeId, address }, frame);
+    let passed = frame;
+    for (const filter of this.network.frameFilters) passed = filter(passed);
+    return this.sendWithFaults({ nodeId, address }, passed);
   }
 
   call(target: PeerTarget, request: Uint8Array, options: PeerCallOptions): Promise<Uint8Array> {

@@ -636,7 +636,7 @@ export function uniqueKeys(profile: FaultProfile): FaultProfile {
     hasUniqueKeys: true,
     operationsBegunMin: 300,
     disk: { ...CALM_DISK, writeMsMean: 2 * writeMsMean, readMs: flushMsMean > 0 ? 3 : CALM_DISK.readMs },
-    intervals: { ...world.intervals, disturbMs: 300, splitMs: 3000, divideMs: 500 },
+    intervals: { ...world.intervals, disturbMs: 300, splitMs: 3000, crashMs: 1500, divideMs: 400 },
   };
 }
 

@@ -10,6 +10,17 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'an entry is offered in a later term than that of its reservation',
+    scenario: 'test/scenarios/key-reserved-in-earlier-term.test.ts',
+    patches: [
+      {
+        file: 'src/partition/unique/key-checks.ts',
+        find: 'copy.log.tenure !== write.tenure',
+        replace: 'false',
+      },
+    ],
+  },
+  {
     name: 'a partition that is only reserved counts as known',
     scenario: 'test/scenarios/subscription-behind-split.test.ts',
     patches: [

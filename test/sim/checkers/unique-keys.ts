@@ -22,7 +22,7 @@ export function checkKeyTaken(
 ): Holding {
   const violated = (why: string) =>
     new Violation(
-      'key-taken',
+      'unique-keys',
       `the call of ${write.customerId} at ${beganAtMs.toFixed(1)} ms got "${error.message}", but ${why}`,
     );
   if (write.storedAtMs !== undefined && write.storedAtMs < beganAtMs)

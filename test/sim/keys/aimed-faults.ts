@@ -1,10 +1,14 @@
+import { decodeLogEntry } from '../../../src/codec/log-entry.js';
+import { decodePeerFrame, encodePeerFrame } from '../../../src/codec/peer-frame.js';
 import { customerHash } from '../../../src/core/hash.js';
 import type { SplitEntry } from '../../../src/core/stream/log-entry.js';
+import { groupOf } from '../../../src/engines/raft/group-ids.js';
 import type { Prng } from '../../../src/lib/numbers/prng.js';
 import type { Partition } from '../../../src/partition/partition.js';
+import { type IndexedKey, keysAfter } from './holders.js';
 import type { LogMoments } from './log-watcher.js';
 import type { Racers } from './racers.js';
-import type { Surroundings } from './surroundings.js';
+import type { KeyWrite, Surroundings } from './surroundings.js';
 
 const STALL_PROBABILITY = 0.05;
 const PAUSE_PROBABILITY = 0.005;
@@ -12,8 +16,11 @@ const PAUSE_PROBABILITY = 0.005;
 const STALL_MS = { min: 10, max: 80 };
 /** Long enough for another node to take over. */
 const PAUSE_MS = { min: 100, max: 700 };
-const RACES_AT_SPLIT = 3;
-const SPREAD_AT_SPLIT_MS = 20;
+const TAKERS_AT_SPLIT = 3;
+/** Long enough for a search. */
+const SPLIT_STALL_MS = 15;
+/** Long enough for the new partition to open and answer a search. */
+const LOSS_AFTER_SPLIT_MS = 150;
 
 /** An entry is undecided for too short a time to be hit by chance, so these faults wait for one. */
 export class AimedFaults implements LogMoments {
@@ -30,31 +37,59 @@ export class AimedFaults implements LogMoments {
   writeOffered(nodeId: string): void {
     const { pace, machines } = this.#surroundings;
     if (pace.isCalm) return;
-    if (this.#random.chance(STALL_PROBABILITY)) this.#stallFollowers(nodeId);
+    if (this.#random.chance(STALL_PROBABILITY))
+      this.#stallFollowers(nodeId, this.#random.between(STALL_MS.min, STALL_MS.max));
     else if (this.#random.chance(PAUSE_PROBABILITY))
       machines.find((one) => one.nodeId === nodeId)!.pause(this.#random.between(PAUSE_MS.min, PAUSE_MS.max));
   }
 
-  /** Customers who stay in the partition start races, so that their entries follow the split in the log. */
-  splitOffered({ atHash }: SplitEntry, { range }: Partition): void {
-    const { pace, customerIds, network } = this.#surroundings;
+  /** Customers who stay in the partition take keys. Their entries follow the split in the log, and are committed late. */
+  splitOffered({ atHash }: SplitEntry, { range, number }: Partition, nodeId: string): void {
+    const { pace, customerIds } = this.#surroundings;
     if (pace.isCalm) return;
+    this.#stallFollowers(nodeId, SPLIT_STALL_MS);
+    this.#loseEntriesAfterSplit(groupOf(number));
     const stays = (hash: number) => range.start <= hash && hash < atHash;
     const staying = this.#random.shuffled(customerIds.filter((id) => stays(customerHash('', id))));
-    for (const first of staying.slice(0, RACES_AT_SPLIT)) {
-      const rivals = this.#random.shuffled(customerIds.filter((id) => id !== first)).slice(0, 2);
-      this.#racers.race([first, ...rivals], SPREAD_AT_SPLIT_MS).catch((thrown) => network.time.fail(thrown));
-    }
+    for (const customerId of staying.slice(0, TAKERS_AT_SPLIT))
+      this.#take(customerId, [this.#racers.newKey()]);
   }
 
-  splitOvertookWrite(nodeId: string): void {
-    if (!this.#surroundings.pace.isCalm) this.#stallFollowers(nodeId);
+  /** Other customers ask for the keys of these writes. */
+  splitOvertook(writes: readonly KeyWrite[]): void {
+    const { pace, customerIds } = this.#surroundings;
+    if (pace.isCalm) return;
+    for (const { customerId, events } of writes)
+      this.#take(this.#random.pick(customerIds.filter((id) => id !== customerId)), keysAfter([], events));
+  }
+
+  /** The call begins after the node's present step. */
+  #take(customerId: string, keys: readonly IndexedKey[]): void {
+    const { time } = this.#surroundings.network;
+    time.schedule(0, () => void this.#racers.take(customerId, keys).catch((thrown) => time.fail(thrown)));
+  }
+
+  #loseEntriesAfterSplit(splitGroup: number): void {
+    const { frameFilters, time } = this.#surroundings.network;
+    let splitIndex = Number.POSITIVE_INFINITY;
+    const filter = (bytes: Uint8Array) => {
+      const frame = decodePeerFrame(bytes, (_, encoded) => ({ encoded }));
+      const messages = frame.messages.filter(({ group, message }) => {
+        if (group !== splitGroup || message.kind !== 'append_request') return true;
+        for (const entry of message.entries)
+          if (entry.kind === 'command' && decodeLogEntry(entry.payload.encoded).kind === 'split')
+            splitIndex = entry.index;
+        return (message.entries[0]?.index ?? 0) <= splitIndex;
+      });
+      return messages.length === frame.messages.length ? bytes : encodePeerFrame({ ...frame, messages });
+    };
+    frameFilters.add(filter);
+    time.schedule(LOSS_AFTER_SPLIT_MS, () => frameFilters.delete(filter));
   }
 
   /** The leader commits nothing for a moment, but all nodes answer searches. */
-  #stallFollowers(leaderId: string): void {
+  #stallFollowers(leaderId: string, durationMs: number): void {
     const { machines, network } = this.#surroundings;
-    const durationMs = this.#random.between(STALL_MS.min, STALL_MS.max);
     network.trace.tell(leaderId, 'stalled', `the other disks hang for ${durationMs} ms`);
     for (const { store } of machines.filter(({ nodeId }) => nodeId !== leaderId)) {
       store.hang();

@@ -10,12 +10,12 @@ import type { KeyWrite, Surroundings } from './surroundings.js';
 
 type Log = PartitionLog<LogEntry, Outcome>;
 
-/** The moments that faults and callers aim at. Each is reported with the node that leads the partition. */
+/** The moments that faults and callers aim at. `nodeId` is the partition's leader. */
 export interface LogMoments {
   writeOffered(nodeId: string): void;
   splitOffered(entry: SplitEntry, partition: Partition, nodeId: string): void;
-  /** The leader has applied a split, and an entry that it offered later is undecided. */
-  splitOvertookWrite(nodeId: string): void;
+  /** The leader has applied a split, and these writes follow it in the log. */
+  splitOvertook(writes: readonly KeyWrite[]): void;
 }
 
 /**
@@ -46,7 +46,7 @@ export class LogWatcher {
     machine.apply = (entry, index, batch) => {
       const outcome = apply(entry, index, batch);
       try {
-        if (outcome.kind === 'split' && outcome.isApplied) this.#split(partition.copy.log, nodeId);
+        if (outcome.kind === 'split' && outcome.isApplied) this.#split(partition.copy.log);
         if (entry.kind === 'append' || entry.kind === 'remove') this.#applied(entry, index, outcome);
       } catch (violation) {
         // A node would take it for an error of its own.
@@ -96,10 +96,11 @@ export class LogWatcher {
     );
   }
 
-  #split(log: Log, nodeId: string): void {
-    if (!this.#offered.get(log)!.some((write) => write.storedAtMs === undefined)) return;
+  #split(log: Log): void {
+    const undecided = this.#offered.get(log)!.filter((write) => write.storedAtMs === undefined);
+    if (undecided.length === 0) return;
     this.#surroundings.counts['split with an offered entry']++;
-    this.#moments.splitOvertookWrite(nodeId);
+    this.#moments.splitOvertook(undecided);
   }
 
   #applied(entry: AppendEntry | RemoveEntry, index: number, outcome: Outcome): void {

@@ -40,19 +40,38 @@ export class Racers implements Role {
   }
 
   async step(): Promise<boolean> {
-    const { holders, customerIds } = this.#surroundings;
+    const { holders } = this.#surroundings;
     const random = this.#random;
     if (random.chance(holders.current.length / HELD_KEYS)) return (await this.#free()) !== 'unknown';
-    const racers = random.shuffled(customerIds).slice(0, random.between(2, RACERS_MAX));
-    return (await this.race(racers, random.pick(SPREADS_MS))).some((end) => end !== 'unknown');
+    return (await this.#race()).some((end) => end !== 'unknown');
   }
 
-  /** The first customer starts at once. */
-  race(customerIds: readonly string[], spreadMs: number): Promise<WriteEnd[]> {
-    const { time } = this.#surroundings.network;
+  take(customerId: string, keys: readonly IndexedKey[]): Promise<WriteEnd> {
+    return this.#caller.write(customerId, takenEvents(keys));
+  }
+
+  /** All indexes have the same keys, which must not get in each other's way. */
+  newKey(): IndexedKey {
+    const { keys } = this.#surroundings;
+    const index = this.#random.pick(INDEXES);
+    keys.push({ index, key: `k${keys.filter((one) => one.index === index).length + 1}` });
+    return keys.at(-1)!;
+  }
+
+  #race(): Promise<WriteEnd[]> {
+    const {
+      network: { time },
+      customerIds,
+      tally,
+    } = this.#surroundings;
+    const racers = this.#random.shuffled(customerIds).slice(0, this.#random.between(2, RACERS_MAX));
+    const spreadMs = this.#random.pick(SPREADS_MS);
     const keys = [this.#pickKey(), this.#pickKey()];
+    // Each racer counts as an operation, and the step has counted one.
+    tally.begun += racers.length - 1;
+    tally.operations += racers.length - 1;
     return Promise.all(
-      customerIds.map(async (customerId, at) => {
+      racers.map(async (customerId, at) => {
         if (at > 0) await time.sleep(exponential(this.#random, spreadMs));
         return await this.#caller.write(customerId, this.#eventsFor(customerId, keys));
       }),
@@ -65,11 +84,7 @@ export class Racers implements Role {
     const random = this.#random;
     const free = keys.slice(-LATEST_KEYS).filter((key) => holders.holderOf(key) === undefined);
     if (holders.current.length > 0 && random.chance(0.15)) return random.pick(holders.current);
-    if (free.length > 0 && random.chance(0.5)) return random.pick(free);
-    // All indexes have the same keys, which must not get in each other's way.
-    const index = random.pick(INDEXES);
-    keys.push({ index, key: `k${keys.filter((one) => one.index === index).length + 1}` });
-    return keys.at(-1)!;
+    return free.length > 0 && random.chance(0.5) ? random.pick(free) : this.newKey();
   }
 
   #eventsFor(customerId: string, keys: readonly IndexedKey[]): KeyEvent[] {

@@ -31,7 +31,7 @@ const CLIENT_COUNT = 4;
 const LAST_RACER_COUNT = 4;
 const LAST_RACE_KEYS_MAX = 64;
 /** Writes that their callers have given up are over after this time without faults. */
-const SETTLE_MS = 1500;
+const SETTLE_MS = 1000;
 /** A write gives up waiting for a rival after three seconds. Without faults, no race may take that long. */
 const LAST_HABITS: Habits = {
   timeoutsMs: [2000],
