@@ -52,7 +52,7 @@ const refused = (key: string, index: string) => ({
   isDone: false,
   stored: 0,
   error: expect.stringContaining(
-    `customer 'bob' already has the key "${key}" in the unique index '${index}'`,
+    `customer 'bob' already has the key "${key}" in the unique index '${index}'; nothing was stored. Give that customer another key`,
   ),
 });
 

@@ -169,6 +169,10 @@ async function checkKeys(
   const send = async () => {
     const keyCheck = { aggregateType, events: events.splice(0), continuation };
     const [outcome] = await client.restore([{ ...emptyHistory(customerId), keyCheck }], callOptions);
+    if (outcome instanceof RingfoldError && outcome.code === 'KEY_TAKEN') {
+      const message = `${outcome.message}. Give that customer another key, or remove it, and restore again`;
+      throw new RingfoldError(outcome.code, message, { details: outcome.details });
+    }
     [continuation, sizeBytes] = [orThrow(outcome!).continuation ?? '', 0];
     return continuation !== '';
   };
