@@ -41,10 +41,10 @@ export async function checkRestoredKeys(
     ({ keysOfEvent, name }) => keysOfEvent || (events.length === 0 && touched.includes(name)),
   );
   const newEvents = events.map((event) => ({ type: event.type, read: () => foldedEvent(event) }));
-  const start = { customerId, stored: undefined };
-  for (const { index, keys } of keyChangesOf(due, { ...aggregate, initial }, start, newEvents)) {
+  const start = { aggregate: { ...aggregate, initial }, stored: undefined };
+  for (const { index, keys } of keyChangesOf(due, customerId, start, newEvents)) {
     if (keys instanceof RingfoldError) throw keysUnknown(index.name, keys);
-    const own = (await views.keysOf(index, customerId, false)).map((key) => latin1Text(withoutAmount(key)));
+    const own = (await views.keysOf(index, customerId, false))?.map((key) => latin1Text(withoutAmount(key)));
     const added = { index: index.name, keys: [...new Set(keys).difference(new Set(own))], isRepair: false };
     if (added.keys.length > 0) await keyReserver.checkFree({ customerId, newKeys: [added], context });
   }
