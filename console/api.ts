@@ -29,17 +29,20 @@ export class ApiError extends Error {
   readonly hasNoAccounts: boolean;
   /** The first value of an event that its schema has refused. */
   readonly invalid: { readonly path: string; readonly reason: string } | undefined;
+  /** A unique index has refused the write. Only an account that may search the index learns the key and its holder. */
+  readonly taken: { readonly index?: unknown; readonly key?: unknown; readonly holder?: unknown } | undefined;
   /** The account may not use the operators' port, but this one. */
   readonly httpPort: string | undefined;
   /** A person was not removed, because other customers may have its data. */
   readonly hasRelatedCustomers: boolean;
 
   constructor({
+    code,
     detail,
     status,
     retryable,
     details,
-  }: Pick<Problem, 'detail' | 'status' | 'retryable' | 'details'>) {
+  }: Pick<Problem, 'detail' | 'status' | 'retryable' | 'details'> & { code?: string }) {
     super(detail);
     this.status = status;
     this.retryable = retryable;
@@ -50,6 +53,7 @@ export class ApiError extends Error {
     this.httpPort = details?.httpPort?.toString();
     const { path, reason } = details ?? {};
     this.invalid = path && reason ? { path: String(path), reason: String(reason) } : undefined;
+    this.taken = code === 'KEY_TAKEN' ? details : undefined;
     this.isBeingBuilt = details?.isBeingBuilt !== undefined;
     this.progress = details?.progress?.toString();
   }

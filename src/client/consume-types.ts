@@ -105,6 +105,7 @@ export interface WriteRefusal<Event = RecordedEvent, TimerData = unknown> {
    * Why the write was refused. A rule's reason is in `details.reason`, if the account may read that aggregate without
    * masks. The reason is not stored: the node runs the write's stages and the rule again, on the state at the time of
    * the refusal. So it is missing if that state was removed or truncated, or if the rule now allows the write.
+   * KEY_TAKEN names only its index.
    */
   readonly error: RingfoldError;
 }

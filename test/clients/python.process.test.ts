@@ -18,6 +18,7 @@ import { FAR_HOST, simulateOtherMachine } from '../support/other-machine.js';
 import { startRealNode } from '../support/real-node.js';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { login } from '../support/unique-index.js';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const PACKAGE = join(ROOT, 'clients', 'python');
@@ -99,6 +100,10 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     const { address } = await node();
     const program = `import asyncio, ringfold; asyncio.run(ringfold.connect('${address}').get('ana'))`;
     await expect(run(python, ['-c', program])).rejects.toThrow(/RingfoldError: .*stop all nodes/);
+  });
+
+  it('raises KEY_TAKEN', async () => {
+    await passes('taken_keys', { NODE_ADDRESS: (await node({ aggregates: [login] })).address });
   });
 
   it('names stale segments', async () => {

@@ -12,6 +12,7 @@ import { askHttp } from '../support/http-api.js';
 import { startRealNode } from '../support/real-node.js';
 import { day, orderReport, paymentReport } from '../support/reports.js';
 import { ordered } from '../support/shop-events.js';
+import { emailChanged, login } from '../support/unique-index.js';
 import { CLUB_AGGREGATES } from './club-model.js';
 import {
   button,
@@ -202,6 +203,18 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     await button(page, 'Cancel').click();
     await submit(page, 'Remove tag b');
     await page.getByText(/Saved only for rex-2\. For rex: .*gold member/).waitFor();
+  });
+
+  it('says who has a taken email address, and keeps the form open', async () => {
+    const { url, append } = await startOther({ aggregates: [login] });
+    await append(emailChanged('ana@example.com'));
+    await askHttp(url!, 'POST /v1/customers/bob/events', { json: emailChanged('bob@example.com') });
+    const page = await open('ana', { url, expectedError: /status of 409/ });
+    await button(page, 'Edit contact details').click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByLabel('Email').fill('bob@example.com');
+    await dialog.locator('[type=submit]').click();
+    await dialog.getByRole('alert').getByText('because customer bob already has "bob@example.com"').waitFor();
   });
 
   it("keeps the masks of the model's own states", async () => {

@@ -1,7 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { Delivery, RefusalMode } from '../../src/core/consumers.js';
 import { customerHash } from '../../src/core/hash.js';
-import { customerModel, defineAggregate, enrich, z } from '../../src/core/model/index.js';
+import {
+  createModel,
+  customer,
+  customerModel,
+  defineAggregate,
+  defineIndex,
+  enrich,
+  z,
+} from '../../src/core/model/index.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import { type ConsumedNode, done, failure, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
@@ -53,6 +61,44 @@ async function switchTo(mail: ConsumedNode, refusalMode?: RefusalMode) {
   await mail.ask({ isLeaving: true });
   mail.request = processWith(refusalMode);
 }
+
+describe('a write with a taken key', () => {
+  const locks = defineIndex({
+    name: 'lock',
+    version: 1,
+    of: wallet,
+    unique: true,
+    keys: ({ lock }) => {
+      if (lock === 'a fault') throw new Error('cannot read in debt');
+      return [lock || undefined];
+    },
+  });
+  const unique = { model: createModel([customer, wallet], [locks]) };
+  const locking = (lock: string) => done({ writes: [toWallet('cy', 'locked', { lock })] });
+
+  it.for([
+    ['in debt', 'KEY_TAKEN'],
+    ['a fault', 'FOLD_FAILED'],
+  ] as const)('goes to the program with only the name of the index: %s', async ([key, code]) => {
+    const mail = await open('handle', unique);
+    await mail.handle('ana', locking(key));
+    const { error, isFinal } = refusalIn(await mail.take(1));
+    expect({ isFinal, error }).toMatchObject({ isFinal: true, error: { code, details: { index: 'lock' } } });
+    expect(JSON.stringify(error)).not.toMatch(/bob|in debt/);
+  });
+
+  it('is parked without its key and holder, and can be retried once the key is free', async () => {
+    const mail = await open(undefined, unique);
+    await mail.handle('ana', locking('in debt'));
+    await expect.poll(() => mail.view()).toMatchObject({ events: [{ isParked: true }] });
+    const { message } = (await mail.view())!.events[0]!;
+    expect(message).toContain("unique index 'lock'");
+    expect(message).not.toMatch(/bob|in debt/);
+    await lock(mail, 'bob', '');
+    await mail.change('retry');
+    await expect.poll(async () => (await stateOf(mail.node.store, 'cy', WALLET)).state?.lock).toBe('in debt');
+  });
+});
 
 describe('a refused write that the program handles', () => {
   it('comes with its event and reason, before the next event, and also after a restart', async () => {

@@ -15,8 +15,16 @@ const ADVICE = new Map([
  */
 export function throwAtField(field?: string): (thrown: unknown) => never {
   return (thrown) => {
-    throw thrown instanceof ApiError && thrown.invalid ? reworded(thrown.invalid, field) : thrown;
+    if (!(thrown instanceof ApiError)) throw thrown;
+    if (thrown.taken) throw new Error(takenText(thrown.taken));
+    throw thrown.invalid ? reworded(thrown.invalid, field) : thrown;
   };
+}
+
+/** It names no field, because only the model knows which fields a key comes from. */
+function takenText({ index, key, holder }: NonNullable<ApiError['taken']>): string {
+  const who = holder === undefined ? 'another customer' : `customer ${holder}`;
+  return `nothing was saved, because ${who} already has ${key ?? 'one of these values'}, and “${index}” must be unique`;
 }
 
 function reworded({ path, reason }: NonNullable<ApiError['invalid']>, field?: string): FieldError {

@@ -1,20 +1,20 @@
 import { type ErrorDetails, RingfoldError } from '../errors.js';
+import { NOTHING_STORED } from './rule-errors.js';
 import type { Key } from './view-types.js';
-
-const NOTHING_STORED = 'nothing was stored';
 
 export function keyTaken(index: string, key: Key, holder: string): RingfoldError {
   const text = JSON.stringify(key);
   return new RingfoldError(
     'KEY_TAKEN',
     `customer '${holder}' already has the key ${text} in the unique index '${index}'; ${NOTHING_STORED}`,
-    { details: { index, key: text, holder } },
+    { details: { index, holder, key: text } },
   );
 }
 
 /** Refuses a write whose keys cannot be checked, because the model fails for its customer or for another one. */
 export function keysUnknown(index: string, cause: RingfoldError): RingfoldError {
-  const details: ErrorDetails = { ...cause.details, index, isUnique: true };
+  // The marks come first, because long details are truncated on the wire.
+  const details: ErrorDetails = { index, isUnique: true, ...cause.details };
   return new RingfoldError('FOLD_FAILED', `${cannotCheck(index)}: ${cause.message}; ${NOTHING_STORED}`, {
     details,
   });

@@ -22,7 +22,7 @@ export function failedPartOf({ code, details }: RingfoldError): string | undefin
     case 'RULE_FAILED':
       return `a rule${of}`;
     case 'FOLD_FAILED':
-      return `a fold or upcaster${of}`;
+      return details.isUnique ? `the unique index '${details.index}'` : `a fold or upcaster${of}`;
     case 'INVALID_EVENT':
       if (details.failedIn === undefined) return undefined;
       if (details.failedIn === 'stage') return `the result of the stages ${details.stages}`;

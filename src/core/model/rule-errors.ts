@@ -7,7 +7,7 @@ const REASON_LENGTH_MAX = 300;
 /** The codes of the errors with which a rule stops a write. */
 export const RULE_CODES: readonly ErrorCode[] = ['RULE_REFUSED', 'RULE_FAILED'];
 
-const NOTHING_STORED = 'nothing was stored';
+export const NOTHING_STORED = 'nothing was stored';
 
 /** The event that a rule was asked about. */
 export type RuledEvent = {
@@ -52,7 +52,7 @@ export function withoutRuleReason(
   return new RingfoldError(error.code, message, { details });
 }
 
-/** Replaces the message's statement that nothing was stored, for a call of which a rule has refused only some writes. */
+/** Replaces the message's statement that nothing was stored, for a call of which a constraint has refused only some writes. */
 export function withOutcome({ code, message, details }: RingfoldError, outcome: string): RingfoldError {
   return new RingfoldError(code, message.replace(NOTHING_STORED, outcome), { details });
 }

@@ -2,6 +2,7 @@ import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, CallContext, ProposedEvent, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { isViolation } from '../../core/model/constraints.js';
 import { normalEmail } from '../../core/model/normal-forms.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { isIdOwnAddress } from '../../core/shop/address-periods.js';
@@ -174,8 +175,8 @@ export class OwnAddresses {
       // The expected revision also keeps the address out of a stream that is removed meanwhile.
       return (await updates.update(customerId, wanted, decide, context)).written !== undefined;
     } catch (thrown) {
-      // A stage may remove addresses, and a rule may refuse them. That must not fail a sale which is already stored.
-      if (!['INVALID_EVENT', 'RULE_REFUSED'].includes(RingfoldError.from(thrown).code)) throw thrown;
+      // A stage may remove addresses, and a constraint may refuse them. That must not fail a sale which is already stored.
+      if (RingfoldError.from(thrown).code !== 'INVALID_EVENT' && !isViolation(thrown)) throw thrown;
       return false;
     }
   }

@@ -7,8 +7,8 @@
 
 import type { CallContext, WriteRequest } from '../../core/customer-store.js';
 import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { isConstraintError } from '../../core/model/constraints.js';
 import type { Model } from '../../core/model/model.js';
-import { isRuleError } from '../../core/model/rule-errors.js';
 import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
 import { type NewFact, type ProfileChange, RESTATED } from '../../core/shop/profile/change.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
@@ -236,7 +236,7 @@ export class Reconciler {
           (result) => result !== undefined,
           (thrown) =>
             !guards.record(customerId, thrown) &&
-            (isRuleError(thrown) || (unlessModelFailure(thrown) ?? true)),
+            (isConstraintError(thrown) || (unlessModelFailure(thrown) ?? true)),
         );
         if (!isDone) return undefined;
         triedChanges.add(key);

@@ -13,6 +13,7 @@ import type {
 } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { hasBuiltInFields } from '../../core/model/built-in-versions.js';
+import { hasConstraints, isConstraintError } from '../../core/model/constraints.js';
 import type { Model } from '../../core/model/model.js';
 import type { CustomerState } from '../../core/shop/customer-state.js';
 import { builtInPart } from '../../core/shop/fold-built-in-fields.js';
@@ -30,8 +31,6 @@ const REFUSALS: readonly ErrorCode[] = [
   'INVALID_EVENT',
   'UNKNOWN_EVENT',
   'REQUEST_TOO_LARGE',
-  'RULE_REFUSED',
-  'RULE_FAILED',
 ];
 
 /** What a sale says of its buyer. */
@@ -59,7 +58,7 @@ export class NewBuyerWrite {
   constructor(parts: SalesParts, details: BuyerDetails) {
     const { model } = parts;
     const aggregate = model.aggregate(CUSTOMER);
-    // A model with stages or rules needs separate writes. They may change or refuse the address, and the profile
+    // A model with stages or constraints needs separate writes. They may change or refuse the address, and the profile
     // depends on it.
     this.#parts = parts;
     this.#details = hasBuiltInFields(aggregate) && !mayJudgeCustomer(model) ? details : undefined;
@@ -111,7 +110,7 @@ export class NewBuyerWrite {
       this.checks = startedEarly(this.#check({ customerId, likelyReads }, contact, context));
       return appended;
     } catch (thrown) {
-      if (!REFUSALS.includes(RingfoldError.from(thrown).code)) throw thrown;
+      if (!REFUSALS.includes(RingfoldError.from(thrown).code) && !isConstraintError(thrown)) throw thrown;
       return undefined;
     }
   }
@@ -124,13 +123,9 @@ export class NewBuyerWrite {
   }
 }
 
-/** Whether a rule or a stage may change or refuse an event of `customer`. During a rollout, the other model's may. */
+/** Whether a constraint or a stage may change or refuse an event of `customer`. During a rollout, the other model's may. */
 export function mayJudgeCustomer(model: Model): boolean {
-  return (
-    model.aggregate(CUSTOMER).rules !== undefined ||
-    model.intake.some(isOfCustomer) ||
-    model.previous !== undefined
-  );
+  return hasConstraints(model, CUSTOMER) || model.intake.some(isOfCustomer) || model.previous !== undefined;
 }
 
 function isOfCustomer({ aggregateType }: { readonly aggregateType: string }): boolean {

@@ -2,7 +2,8 @@
 
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isRuleError, withOutcome } from '../../core/model/rule-errors.js';
+import { isConstraintError, isViolation } from '../../core/model/constraints.js';
+import { withOutcome } from '../../core/model/rule-errors.js';
 import type { Identifier, IdentifyRequest } from '../../core/shop/people.js';
 import { channelOf } from '../../core/shop/profile/address-opt-outs.js';
 import { withCountedTimes } from '../../core/shop/profile/counted-times.js';
@@ -38,7 +39,7 @@ interface Addressed extends Pick<CheckedProfile, 'source' | 'statement'> {
 }
 
 /**
- * Stores the report of a profile. Its consent withdrawals are stored even if a rule refuses the rest of the report, or
+ * Stores the report of a profile. Its consent withdrawals are stored even if a constraint refuses the rest of the report, or
  * refuses the write to another customer with the same address. While a partition is down, they are stored for all who can
  * be reached, and then the report fails.
  */
@@ -71,9 +72,9 @@ export async function reportProfile(
   const tryWrite = (addressed: Addressed) =>
     write(addressed).catch((thrown) => {
       if (isUnreachable(thrown)) unreached ??= thrown;
-      else if (!isRuleError(thrown)) throw thrown;
-      // A failed rule takes precedence, because the sender must repeat the report.
-      else if (refusal === undefined || thrown.code === 'RULE_FAILED') refusal = thrown;
+      else if (!isConstraintError(thrown)) throw thrown;
+      // A fault of the model takes precedence, because the sender must repeat the report.
+      else if (refusal === undefined || !isViolation(thrown)) refusal = thrown;
       return undefined;
     });
   let result = (await tryWrite(whole)) ?? (await tryWrite(withdrawal));
@@ -201,7 +202,7 @@ async function reportAtAddress(
       events.push(...outcome.events.map(({ type, data }) => ({ type, data })));
       return outcome;
     }).catch((thrown) => {
-      if (!isUnreachable(thrown) && !isRuleError(thrown)) throw thrown;
+      if (!isUnreachable(thrown) && !isConstraintError(thrown)) throw thrown;
       if (!failure?.retryable) failure = thrown;
     });
   };

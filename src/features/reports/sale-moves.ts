@@ -1,4 +1,4 @@
-import { isRuleError } from '../../core/model/rule-errors.js';
+import { isViolation } from '../../core/model/constraints.js';
 import type { RemovalGuards } from '../../core/shop/guarded-write.js';
 import { namesToRetract } from '../../core/shop/sales/buyer-names.js';
 import type { Move, Step } from '../../core/shop/sales/moves-between-customers.js';
@@ -13,7 +13,7 @@ import type { SaleStreams, Stored } from './sale-streams.js';
 import type { StreamLedger } from './stream-ledgers.js';
 
 /**
- * - `blocked`: retention, a stage, a rule or the model has refused a step.
+ * - `blocked`: retention, a stage, a constraint or the model has refused a step.
  * - `overtaken`: another writer has changed the sale, so it needs a new plan.
  */
 export type MovesEnd = 'stored' | 'blocked' | 'overtaken';
@@ -84,8 +84,8 @@ export class SaleMoves {
         (guards) => this.#attempt(step, mark, guards),
       );
     } catch (thrown) {
-      // A rule that refuses a move must not fail the call, because the report itself is stored already.
-      if (isRuleError(thrown) && thrown.code === 'RULE_REFUSED') return 'blocked';
+      // A constraint that refuses a move must not fail the call, because the report itself is stored already.
+      if (isViolation(thrown)) return 'blocked';
       throw thrown;
     }
   }

@@ -2,6 +2,7 @@
 
 import { CUSTOMER } from '../../core/access/caller.js';
 import type { AppendRequest, AppendResult, CallContext, ProposedEvent } from '../../core/customer-store.js';
+import { hasConstraints, isViolation } from '../../core/model/constraints.js';
 import { writingModel } from '../../core/model/rollout.js';
 import { unlessConflict } from '../../core/retry-budget.js';
 import { type Recipient, type RemovalGuards, writeGuarded } from '../../core/shop/guarded-write.js';
@@ -154,17 +155,17 @@ export class SaleStreams {
     );
   }
 
-  /** Whether the stream exists, and neither retention, the model nor a rule would keep a part of the report out. */
+  /** Whether the stream exists, and neither retention, the model nor a constraint would keep a part of the report out. */
   async wouldTake(stream: StreamLedger, report: Report): Promise<boolean> {
     const { calls, model } = this.parts;
     const { refusal, events, warnings } = asOneAppend(this.#decide(stream, report));
     const isLacking = stream.isTruncated || stream.revision === undefined;
     if (isLacking || refusal !== undefined || warnings.includes('not-stored')) return false;
-    if (events.length === 0 || model.aggregate(CUSTOMER).rules === undefined) return true;
+    if (events.length === 0 || !hasConstraints(model, CUSTOMER)) return true;
     const target = { customerId: stream.customerId, aggregateType: CUSTOMER };
     const append = { ...target, expected: ANY, events: events.map(proposed), appendId: NO_BYTES };
     const { checks } = await calls.checkAppends({ ...target, appends: [append] }, this.context);
-    return !checks.some((check) => check.status === 'new' && check.ruleError?.code === 'RULE_REFUSED');
+    return !checks.some((check) => check.status === 'new' && isViolation(check.ruleError));
   }
 
   /** Decides on a report and appends its events. Returns undefined if the caller must read the stream and try again. */

@@ -7,6 +7,7 @@ import type {
 } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { ACTIVITY } from '../../core/model/check-event.js';
+import { isViolation } from '../../core/model/constraints.js';
 import { isModelFault } from '../../core/model/model-fault.js';
 import type { Recipient } from '../../core/shop/guarded-write.js';
 import { markedIfHistory } from '../../core/shop/history.js';
@@ -32,7 +33,6 @@ const LASTING_FAILURES: ReadonlySet<ErrorCode> = new Set([
   'UNKNOWN_AGGREGATE',
   'UNKNOWN_EVENT',
   'INVALID_EVENT',
-  'RULE_REFUSED',
   'CUSTOMER_REMOVED',
 ] as const);
 
@@ -220,7 +220,8 @@ function asRepeat(thrown: unknown): 'repeated' {
  */
 export function asRejection(thrown: unknown, reason: RejectionReason): unknown {
   if (isModelFault(thrown)) return thrown;
-  const isLasting = thrown instanceof RingfoldError && LASTING_FAILURES.has(thrown.code);
+  const isLasting =
+    thrown instanceof RingfoldError && (LASTING_FAILURES.has(thrown.code) || isViolation(thrown));
   return isLasting && removalPositionOf(thrown) === undefined
     ? new Rejection(reason, thrown.message)
     : thrown;

@@ -1,6 +1,8 @@
 import type { WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { isRuleError, RULE_CODES, withoutRuleReason } from '../../core/model/rule-errors.js';
+import { isConstraintError } from '../../core/model/constraints.js';
+import { withoutKey } from '../../core/model/key-errors.js';
+import { isRuleError, withoutRuleReason } from '../../core/model/rule-errors.js';
 import type { RefusalCause } from '../../core/stream/consumer-stream-state.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { Attempts } from '../job-failures.js';
@@ -18,11 +20,10 @@ const RETRY_MS_MAX = 5_000;
 /** Attempts at a write whose rule allows it again by the time that its reason is looked up. */
 const OVERTAKEN_ATTEMPTS_MAX = 3;
 
-/** Errors that another attempt would get as well. All others are a node's fault. */
+/** Besides a constraint's errors, those that another attempt would get as well. All others are a node's fault. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   ...(['INVALID_ARGUMENT', 'REQUEST_TOO_LARGE', 'UNKNOWN_AGGREGATE', 'UNKNOWN_EVENT'] as const),
   ...(['INVALID_EVENT', 'REVISION_CONFLICT', 'STAGE_FAILED'] as const),
-  ...RULE_CODES,
 ]);
 
 /** Further refusals, if the program handles them. A used append id may be one that was voided. */
@@ -139,7 +140,8 @@ export class Outbox {
       await this.context.consumer.write(writeWithoutRedacted(write, this.context.scope, name));
       return undefined;
     } catch (thrown) {
-      return await this.judge(name, write, RingfoldError.from(thrown)).catch((failure) => ({
+      // The error is stored with this stream, where no removal of the key's holder would find it.
+      return await this.judge(name, write, withoutKey(RingfoldError.from(thrown))).catch((failure) => ({
         error: RingfoldError.from(failure),
         isRefusal: false,
       }));
@@ -160,7 +162,8 @@ export class Outbox {
     const error = isVoided ? new RingfoldError(answer.code, VOIDED_MESSAGE) : answer;
     // An earlier attempt at the same event has written a different result under this id.
     if (error.code === 'APPEND_ID_REUSED' && !isHandled && !isVoided) return undefined;
-    const isRefusal = isVoided || REFUSALS.has(error.code) || (isHandled && HANDLED_REFUSALS.has(error.code));
+    const isListed = REFUSALS.has(error.code) || (isHandled && HANDLED_REFUSALS.has(error.code));
+    const isRefusal = isVoided || isListed || isConstraintError(error);
     if (!isRefusal) return { error, isRefusal };
     return { error, isRefusal, cause: await consumer.reasons.causeOf(write, error) };
   }

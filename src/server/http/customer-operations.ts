@@ -105,6 +105,7 @@ function appendEvents({ calls }: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/customers/{id}/events',
     summary: 'Append an event, or several atomically',
+    description: 'It fails with status 409 and `KEY_TAKEN` if another customer has a key of a unique index.',
     rights: '`--append` for the aggregate, or for each event type',
     parameters: STREAM,
     headers: CHANGE_HEADERS,

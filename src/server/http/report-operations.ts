@@ -1,6 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { RULE_CODES } from '../../core/model/rule-errors.js';
+import { isConstraintError } from '../../core/model/constraints.js';
 import { checkReport } from '../../features/reports/check-report.js';
 import type { HttpEnvironment } from './environment.js';
 import { orderJson } from './json-text.js';
@@ -27,7 +27,7 @@ function report({ calls, clock, logger }: HttpEnvironment): Operation {
   // A permanent refusal becomes that report's result, so the later reports are still stored. Any other failure fails
   // the request, and the caller repeats the whole list.
   const refused = (thrown: unknown): schemas.Reported => {
-    if (!(thrown instanceof RingfoldError) || !REFUSALS.includes(thrown.code)) throw thrown;
+    if (!REFUSALS.includes(RingfoldError.from(thrown).code) && !isConstraintError(thrown)) throw thrown;
     return { status: 'refused', events: [], warnings: [], problem: problemOf(thrown, logger) };
   };
   return operation({
@@ -64,7 +64,6 @@ const REFUSALS = [
   'UNKNOWN_EVENT',
   'INVALID_EVENT',
   'STAGE_FAILED',
-  ...RULE_CODES,
   'FOLD_FAILED',
 ];
 

@@ -183,6 +183,8 @@ function causeOf(result: readonly BlockedSale[] | RingfoldError): string | undef
   const { entry, failure } = result[0]!;
   const sale =
     entry.orderId === undefined ? `payment ${entry.references[0] ?? ''}` : `order ${entry.orderId}`;
-  const reason = failure ? messageForLog(failure) : 'a rule, a stage, retention or the model refuses it';
+  const reason = failure
+    ? messageForLog(failure)
+    : 'a rule, a unique index, a stage, retention or the model refuses it';
   return `${sale} of ${entry.source} cannot move: ${reason}`;
 }

@@ -1,0 +1,44 @@
+/** How `KEY_TAKEN` arrives at each interface. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
+import { askHttp } from '../support/http-api.js';
+import { emailChanged, login } from '../support/unique-index.js';
+
+const TAKEN = emailChanged('ana@example.com');
+const details = { index: 'login', key: '"ana@example.com"', holder: 'ana' };
+
+let guarded: GuardedNode;
+let writerToken: string;
+beforeAll(async () => {
+  guarded = await startGuardedNode({ aggregates: [login] });
+  writerToken = await guarded.grant('writer', { append: ['customer'] });
+  await guarded.root.append('ana', TAKEN);
+});
+afterAll(() => guarded.stop());
+
+it('the client throws it, and a batch stores its other items', async () => {
+  const error = { code: 'KEY_TAKEN', retryable: false, details };
+  await expect(guarded.root.append('bob', TAKEN)).rejects.toMatchObject(error);
+  const items = [TAKEN, emailChanged('bea@example.com')].map((events) => ({ customerId: 'bea', events }));
+  expect(await guarded.root.appendMany(items)).toMatchObject([{ ok: false, error }, { ok: true }]);
+});
+
+it('HTTP answers with 409, and only a caller who may search learns the key and its holder', async () => {
+  const post = (token: string) =>
+    askHttp(guarded.node.httpUrl!, 'POST /v1/customers/bob/events', {
+      json: TAKEN,
+      headers: { authorization: `Bearer ${token}` },
+    });
+  expect(await post(guarded.rootToken)).toMatchObject({ status: 409, json: { code: 'KEY_TAKEN', details } });
+  const hidden = await post(writerToken);
+  expect(hidden).toMatchObject({ status: 409, json: { code: 'KEY_TAKEN', details: { index: 'login' } } });
+  expect(hidden.text).not.toContain('ana');
+});
+
+it('the command exits as for a conflict', async () => {
+  const words = ['append', 'bob', TAKEN.type, JSON.stringify(TAKEN.data)];
+  expect(await guarded.command(guarded.rootToken, words)).toMatchObject({
+    exitCode: 4,
+    stderr: expect.stringContaining("customer 'ana' already has the key"),
+  });
+});

@@ -1,0 +1,96 @@
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { customer, defineIndex } from '../../../src/core/model/index.js';
+import type { StartNodeOptions } from '../../../src/embedded.js';
+import { startRealNode } from '../../support/real-node.js';
+import { ImportedShop, shopifyOrder, table } from '../../support/shop-exports.js';
+import { emailChanged, login, uniqueIndex } from '../../support/unique-index.js';
+
+const phone = '+49301234567';
+
+async function open(...aggregates: NonNullable<StartNodeOptions['aggregates']>) {
+  const shop = new ImportedShop(await startRealNode({ partitions: 2, aggregates }));
+  onTestFinished(() => shop.close());
+  await shop.client.append('holder', [
+    emailChanged('taken@example.com'),
+    { type: 'phone-changed', data: { phone } },
+  ]);
+  return shop;
+}
+
+const changes = (...lines: [customerId: string, name: string][]) =>
+  lines
+    .map(
+      ([customerId, name]) => `${JSON.stringify({ customerId, ...emailChanged(`${name}@example.com`) })}\n`,
+    )
+    .join('');
+
+describe.for([[], ['--dry-run']])('an import with the options %j', (...[words]) => {
+  const options = [words].flat();
+
+  it('stops at a taken key, and names its holder', async () => {
+    const shop = await open(login);
+    expect(await shop.import(changes(['bob', 'taken']), ...options)).toMatchObject({
+      exitCode: 4,
+      output: expect.stringMatching(/line 1: customer 'holder'/),
+    });
+  });
+
+  it('refuses a taken key and one of two lines with the same key, and goes on', async () => {
+    const shop = await open(login);
+    const file = changes(
+      ['bob', 'taken'],
+      ['cy', 'twice'],
+      ['dan', 'twice'],
+      ['eve', 'free'],
+      ['eve', 'free'],
+    );
+    expect(await shop.import(file, '--keep-going', ...options)).toMatchObject({
+      exitCode: 1,
+      events: 3,
+      badLines: 2,
+    });
+  });
+
+  it('lets a later line take the key that an earlier one has given up', async () => {
+    const shop = await open(login);
+    const file = changes(['bob', 'a'], ['bob', 'b'], ['bob', 'a']);
+    expect(await shop.import(file, ...options)).toMatchObject({ exitCode: 0, events: 3 });
+  });
+});
+
+it.for([[], ['--as-of=2025-03-01']])(
+  "stores the withdrawal in a list's row with a taken key: %j",
+  async (words) => {
+    const shop = await open(uniqueIndex('mobile', ({ profile }) => [profile.phone]));
+    const list = (...rows: string[]) => ['Email,Accepts Email Marketing,Phone', ...rows, ''].join('\n');
+    const dated = [words].flat();
+    await shop.import(list('bob@example.com,yes,'), ...dated.map(() => '--as-of=2025-02-01'));
+    const file = list(`bob@example.com,no,${phone}`, 'cy@example.com,yes,');
+    expect(await shop.import(file, '--keep-going', ...dated)).toMatchObject({ exitCode: 1, badLines: 1 });
+    const types = async (email: string) => (await shop.events(email)).map(({ type }) => type);
+    expect(await types('bob@example.com')).toContain('consent-withdrawn');
+    expect(await types('bob@example.com')).not.toContain('phone-changed');
+    expect(await types('cy@example.com')).toContain('consent-given');
+  },
+);
+
+it('keeps out the payment of an order with a taken key', async () => {
+  const totals = defineIndex({
+    name: 'total',
+    version: 1,
+    of: customer,
+    unique: true,
+    eventKeys: (event) => (event.type === 'order-placed' ? [event.data.total.amountMinor] : []),
+  });
+  const shop = await open(totals);
+  await shop.import(table([shopifyOrder('ana@example.com', 1, 40)]));
+  const file = table([shopifyOrder('bob@example.com', 2, 40), shopifyOrder('bob@example.com', 3, 50)]);
+  expect(await shop.import(file, '--keep-going')).toMatchObject({ exitCode: 1, badLines: 1 });
+  expect(await shop.sums('bob@example.com')).toMatchObject({ orders: 1, placed: 50, paid: 50 });
+});
+
+it("stores an order whose buyer's address is taken", async () => {
+  const shop = await open(login);
+  const summary = await shop.import(table([shopifyOrder('taken@example.com', 1, 40)]), '--keep-going');
+  expect(await shop.sums('taken@example.com'), summary.output).toMatchObject({ orders: 1, paid: 40 });
+});
