@@ -461,7 +461,7 @@ export interface StreamHead {
 export type AppendCheck =
   /** The append is invalid or not permitted. */
   | { readonly status: 'refused'; readonly error: RingfoldError }
-  /** The append is valid, and its id is unused. `rules` is undefined if no rule has judged it. */
+  /** The append is valid, and its id is unused. `rules` is undefined if no rule or unique index has judged it. */
   | { readonly status: 'new'; readonly head: StreamHead; readonly rules: RuleCheck | undefined }
   /**
    * The id is used, so the outcome would be a repeat or APPEND_ID_REUSED. `removed`: its customer or stream was removed
@@ -469,9 +469,9 @@ export type AppendCheck =
    */
   | { readonly status: 'stored' | 'removed'; readonly outcome: AppendOutcome };
 
-/** How the model's rules have judged an append. */
+/** How the model's rules and unique indexes have judged an append. */
 export interface RuleCheck {
-  /** Why the rules refuse the append. Undefined if they allow it. */
+  /** Why they refuse the append. Undefined if they allow it. */
   readonly error: RingfoldError | undefined;
   /**
    * False if some earlier items of the stream went into another request, as happens with many or large ones. Also false
@@ -480,4 +480,9 @@ export interface RuleCheck {
   readonly sawEarlierItems: boolean;
   /** The other aggregates whose stored states the rules have read. Absent if there are none. */
   readonly reads?: readonly string[];
+  /**
+   * The free keys that the append would take, as JSON, in the unique indexes that the account may search. Absent if there
+   * are none. A check reserves nothing, so the items of two customers can have the same key.
+   */
+  readonly newKeys?: readonly { readonly index: string; readonly key: string }[];
 }

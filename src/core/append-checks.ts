@@ -31,6 +31,12 @@ export interface CheckAppendsResult {
   readonly ruleReads?: readonly string[];
 }
 
+/** A free key of a unique index, as JSON. */
+export interface NewKey {
+  readonly index: string;
+  readonly key: string;
+}
+
 export type AppendCheck =
   /** A right, a schema, a stage, a limit or the feature level refuses the append, whatever the stream holds. */
   | { readonly status: 'refused'; readonly error: RingfoldError }
@@ -38,7 +44,12 @@ export type AppendCheck =
    * The append is valid, and its id is unused. Rules ran on a state that includes the request's earlier appends, except
    * the refused ones.
    */
-  | { readonly status: 'new'; readonly hasRules: boolean; readonly ruleError: RingfoldError | undefined }
+  | {
+      readonly status: 'new';
+      readonly hasRules: boolean;
+      readonly ruleError: RingfoldError | undefined;
+      readonly newKeys?: readonly NewKey[] | undefined;
+    }
   /** The append id was used before. Events that retention has dropped are `stored`, as the state includes them. */
   | {
       readonly status: 'stored' | 'removed';

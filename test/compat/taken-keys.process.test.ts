@@ -11,7 +11,7 @@ it.runIf(release)("the previous release's client takes a taken key for a final f
   await using client = (await release!.client()).connect({ address: node.address });
   const events = emailChanged('ana@example.com');
   await client.append('ana', events);
-  const error = { retryable: false, details: { unknownCode: 'KEY_TAKEN', index: 'login' } };
+  const error = { code: 'INTERNAL', retryable: false, details: { unknownCode: 'KEY_TAKEN', index: 'login' } };
   await expect(client.append('bob', events)).rejects.toMatchObject(error);
   expect(await client.appendMany([{ customerId: 'bob', events }])).toMatchObject([{ ok: false, error }]);
 });

@@ -90,13 +90,15 @@ describe('a write with a taken key', () => {
   it('is parked without its key and holder, and can be retried once the key is free', async () => {
     const mail = await open(undefined, unique);
     await mail.handle('ana', locking('in debt'));
-    await expect.poll(() => mail.view()).toMatchObject({ events: [{ isParked: true }] });
+    await expect.poll(mail.view).toMatchObject({ events: [{ isParked: true }] });
     const { message } = (await mail.view())!.events[0]!;
     expect(message).toContain("unique index 'lock'");
     expect(message).not.toMatch(/bob|in debt/);
     await lock(mail, 'bob', '');
     await mail.change('retry');
-    await expect.poll(async () => (await stateOf(mail.node.store, 'cy', WALLET)).state?.lock).toBe('in debt');
+    await mail.append('ana');
+    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 1']);
+    expect((await stateOf(mail.node.store, 'cy', WALLET)).state).toMatchObject({ lock: 'in debt' });
   });
 });
 

@@ -14,6 +14,7 @@ const email = 'taken@example.com';
 const phone = '+49301234567';
 const byPhone = uniqueIndex('mobile', ({ profile }) => [profile.phone]);
 const NEWS = { type: 'consent-given', data: { purpose: 'news' }, occurredAt: new Date(day(1)) };
+const WITHDRAWN = { withdrawnAtMs: expect.any(Number) };
 const PERSONAL = /holder-1|taken@|301234567/;
 
 /** The customer `holder-1` has the email address and the phone number. */
@@ -45,7 +46,7 @@ describe('a report', () => {
       code: 'KEY_TAKEN',
       message: expect.stringMatching(/'holder-1'.*withdrawals .* were stored/),
     });
-    expect(await stateOf('bob')).toMatchObject({ consents: { news: { isGiven: false } } });
+    expect(await stateOf('bob')).toMatchObject({ consents: { news: WITHDRAWN } });
     expect((await stateOf('bob'))!.profile).toEqual({});
   });
 
@@ -67,6 +68,14 @@ describe('a report', () => {
     expect((await stateOf('bob'))!.profile).toEqual({});
   });
 
+  it("of a guest's new account is refused, although the two are linked", async () => {
+    const { client, connected } = await open(login);
+    const guest = { email: 'guest@example.com' };
+    const { customerId: holder } = await client.report(orderReport({}, { customerId: undefined, ...guest }));
+    await expect(client.report(profile('bob', guest))).rejects.toMatchObject({ details: { holder } });
+    expect((await connected.person('bob'))!.customers).toHaveLength(2);
+  });
+
   it("registers a guest's account if the index leaves guests out", async () => {
     const accounts = uniqueIndex('login', (state) => (state.registeredAtMs ? [state.profile.email] : []));
     const { client } = await open(accounts);
@@ -86,7 +95,7 @@ describe('a webhook', () => {
     const changed = shopifyCustomer(7, bob, '', { phone, updated_at: at, ...optOut });
     expect(await connected.send(shopifyCustomer(7, bob), changed)).toEqual(['stored', 'rejected']);
     expect(await stateOf({ email: bob })).toMatchObject({
-      consents: { 'email-marketing': { isGiven: false } },
+      consents: { 'email-marketing': WITHDRAWN },
     });
     const rejected = await shop.admin.writeKeys.rejected('shopify');
     expect(rejected).toMatchObject([
@@ -157,8 +166,8 @@ describe('a tracked message', () => {
     const { shop, stateOf } = await open(
       uniqueIndex('card', ({ profile }) => [profile.traits?.card as string]),
     );
-    for (const userId of ['ana', 'bob'])
-      expect((await shop.post('identify', { userId, traits: { card: '7', name: 'N' } })).status).toBe(200);
+    const identify = (userId: string) => shop.post('identify', { userId, traits: { card: '7', name: 'N' } });
+    expect([await identify('ana'), await identify('bob')]).toMatchObject([{ status: 200 }, { status: 400 }]);
     expect(await shop.admin.writeKeys.rejected('shop')).toMatchObject([{ reason: 'refused-by-model' }]);
     expect((await stateOf('bob'))?.profile.name).toBeUndefined();
   });
@@ -179,7 +188,7 @@ describe('a tracked message', () => {
   });
 });
 
-it('linked customers keep their own keys, and a withdrawal reaches both', async () => {
+it('linked customers keep their own keys, and one inherits the withdrawal of the other', async () => {
   const { client, stateOf } = await open(login, byPhone);
   await client.append('holder-1', NEWS);
   await client.report({
@@ -190,13 +199,13 @@ it('linked customers keep their own keys, and a withdrawal reaches both', async 
   });
   await client.link('bob', 'holder-1');
   await client.report({ source: 'crm', customerId: 'bob', profile: { consents: { news: false } } });
-  await client.unlink('bob', 'holder-1');
+  await client.remove('bob');
   expect(await stateOf('holder-1')).toMatchObject({
     profile: { email },
-    consents: { news: { isGiven: false } },
+    consents: { news: WITHDRAWN },
   });
   await client.remove('holder-1');
-  await client.append('bob', emailChanged(email));
+  await client.append('cy', emailChanged(email));
 });
 
 it('a customer that the index has left out can still withdraw a consent, order and be removed', async () => {

@@ -35,6 +35,15 @@ it('HTTP answers with 409, and only a caller who may search learns the key and i
   expect(hidden.text).not.toContain('ana');
 });
 
+it('a check names its new keys only to a caller who may search', async () => {
+  const items = [{ customerId: 'cy', events: emailChanged('cy@example.com') }];
+  const newKeys = [{ index: 'login', key: '"cy@example.com"' }];
+  expect(await guarded.root.checkAppends(items)).toMatchObject([{ rules: { newKeys } }]);
+  const checks = await guarded.clientWith(writerToken).checkAppends(items);
+  expect(checks).toMatchObject([{ rules: { error: undefined } }]);
+  expect(JSON.stringify(checks)).not.toContain('cy@');
+});
+
 it('the command exits as for a conflict', async () => {
   const words = ['append', 'bob', TAKEN.type, JSON.stringify(TAKEN.data)];
   expect(await guarded.command(guarded.rootToken, words)).toMatchObject({

@@ -86,7 +86,9 @@ function publicCheck(
     return {
       status: 'new',
       head,
-      rules: check.hasRules ? { error: check.ruleError, ...seen } : undefined,
+      rules: check.hasRules
+        ? { error: check.ruleError, ...seen, ...(check.newKeys && { newKeys: check.newKeys }) }
+        : undefined,
     };
   const { status, answer } = check;
   if (answer instanceof RingfoldError) return { status, outcome: { ok: false, error: answer } };

@@ -44,8 +44,10 @@ function requestFromWire(message: ringfold.v1.CheckAppendsRequest): CheckAppends
 
 function checkToWire(check: AppendCheck): ringfold.v1.IAppendCheck {
   if (check.status === 'refused') return { error: errorToWire(check.error) };
-  if (check.status === 'new')
-    return { hasRules: check.hasRules, ruleError: check.ruleError && errorToWire(check.ruleError) };
+  if (check.status === 'new') {
+    const { hasRules, ruleError, newKeys = [] } = check;
+    return { hasRules, ruleError: ruleError && errorToWire(ruleError), newKeys: [...newKeys] };
+  }
   return { known: resultToWire(check.answer, (result) => result), isRemoved: check.status === 'removed' };
 }
 
@@ -55,9 +57,11 @@ function checkFromWire({
   isRemoved,
   hasRules,
   ruleError,
+  newKeys,
 }: ringfold.v1.AppendCheck): AppendCheck {
   if (error) return { status: 'refused', error: errorFromWire(error) };
   if (known)
     return { status: isRemoved ? 'removed' : 'stored', answer: resultFromWire(known, appendResultFromWire) };
-  return { status: 'new', hasRules, ruleError: ruleError ? errorFromWire(ruleError) : undefined };
+  const keys = newKeys.length > 0 && { newKeys: newKeys.map(({ index, key }) => ({ index, key })) };
+  return { status: 'new', hasRules, ruleError: ruleError ? errorFromWire(ruleError) : undefined, ...keys };
 }

@@ -56,6 +56,10 @@ export class Caller {
     return model[kind].every((view) => view.name !== name || this.seesAllOf(view.aggregateType));
   }
 
+  maySearch(index: string, model: Model): boolean {
+    return this.seesSourcesOf('indexes', index, model) || this.has('indexes', index);
+  }
+
   /** Limits a request for all names, which is an empty list, to the granted names. Other lists stay unchanged. */
   narrow(right: ListedRight, names: readonly string[]): readonly string[] {
     const granted = this.rights[right];

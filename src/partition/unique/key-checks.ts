@@ -1,3 +1,4 @@
+import type { NewKey } from '../../core/append-checks.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -5,7 +6,7 @@ import { LIMITS } from '../../core/limits.js';
 import { withoutAmount } from '../../core/model/index-keys.js';
 import { isKeyError, keysUnknown } from '../../core/model/key-errors.js';
 import type { Model } from '../../core/model/model.js';
-import { LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
+import { decodeKey, LEFT_OUT_KEY } from '../../core/model/ordered-key.js';
 import { isOutgoing } from '../../core/model/rollout.js';
 import type { NewEvent } from '../../core/model/rules.js';
 import {
@@ -173,19 +174,20 @@ export class KeyChecks {
     return changes;
   }
 
-  /** Returns the error with which a unique index would refuse these events now. */
+  /** Returns the error with which a unique index would refuse these events now, or else their new keys. */
   async preview(
     customerId: string,
     stream: StreamAppend,
     states: KeyStates,
     events: readonly NewEvent[],
     context: CallContext,
-  ): Promise<RingfoldError | undefined> {
-    if (!this.concerns(stream)) return undefined;
+  ): Promise<RingfoldError | NewKey[]> {
+    if (!this.concerns(stream)) return [];
     try {
       const newKeys = await this.#newKeys(customerId, this.changesOf(customerId, stream, states, events));
       await this.#environment.keyReserver.checkFree({ customerId, newKeys, context });
-      return undefined;
+      const jsonOf = (key: string) => JSON.stringify(decodeKey(Buffer.from(key, 'latin1')).key);
+      return newKeys.flatMap(({ index, keys }) => keys.map((key) => ({ index, key: jsonOf(key) })));
     } catch (thrown) {
       return isKeyError(thrown) ? thrown : modelFailureIn(thrown);
     }

@@ -56,7 +56,7 @@ export async function checkAppends(
   const [first] = prepared;
   if (first !== undefined && 'error' in first && first.error.retryable) throw first.error;
   const entries = prepared.flatMap((one) => ('entry' in one ? one.entry : []));
-  const ruleErrors = await writes.rules?.preview(entries, hash, context);
+  const previews = await writes.rules?.preview(entries, hash, context);
   const { firstRevision, lastRevision, tombstone } = await writes.revisionsOf(
     customerId,
     aggregateType,
@@ -70,8 +70,10 @@ export async function checkAppends(
     if ('error' in one) return { status: 'refused', error: one.error };
     if ('answer' in one)
       return { status: isRemoved(firstRevisionIn(one.answer)) ? 'removed' : 'stored', answer: one.answer };
-    const ruleError = ruleErrors?.get(one.entry);
-    return { status: 'new', hasRules: ruleErrors?.has(one.entry) ?? false, ruleError };
+    const preview = previews?.get(one.entry);
+    if (preview instanceof RingfoldError) return { status: 'new', hasRules: true, ruleError: preview };
+    const newKeys = preview?.length ? preview : undefined;
+    return { status: 'new', hasRules: preview !== undefined, ruleError: undefined, newKeys };
   });
   const ruleReads = writes.rules?.readTypesOf(aggregateType) ?? [];
   return { lastRevision, hasEvents: firstRevision !== undefined, checks, ruleReads };

@@ -1,10 +1,12 @@
 import type { Gate } from '../../core/access/authentication-gate.js';
 import type { Caller } from '../../core/access/caller.js';
+import type { NewKey } from '../../core/append-checks.js';
 import type { CallContext, ExpectedRevision, GetResult, StreamGuard } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { isConstraintError } from '../../core/model/constraints.js';
 import { isKeyError, withoutKey } from '../../core/model/key-errors.js';
 import type { Model } from '../../core/model/model.js';
-import { isRuleError, withoutRuleReason } from '../../core/model/rule-errors.js';
+import { withoutRuleReason } from '../../core/model/rule-errors.js';
 import { type NewEvent, type Rules, rulesOf } from '../../core/model/rules.js';
 import { metadataOf } from '../../core/model/stored-json.js';
 import { type KeyChange, modelFailureIn } from '../../core/model/unique-keys.js';
@@ -102,9 +104,7 @@ export class RuleCheckedWrites {
         if (check !== undefined) await check();
         call.resolve(await this.#store(entry, call, answer));
       } catch (thrown) {
-        call.reject(
-          isRuleError(thrown) || isKeyError(thrown) ? this.#shownTo(call.context.principal, thrown) : thrown,
-        );
+        call.reject(isConstraintError(thrown) ? this.#shownTo(call.context.principal, thrown) : thrown);
       }
     });
   }
@@ -112,16 +112,16 @@ export class RuleCheckedWrites {
   /**
    * Runs the rules and the checks of keys on new entries for one stream, and proposes nothing. Each entry is judged on
    * the stored states and the earlier entries that were allowed.
-   * @returns the refusal, if any, for each entry that is checked
+   * @returns the refusal, or else the new keys that the caller may see, for each entry that is checked
    */
   async preview(
     entries: readonly AppendEntry[],
     hash: number,
     context: CallContext,
-  ): Promise<Map<AppendEntry, RingfoldError | undefined>> {
-    const errors = new Map<AppendEntry, RingfoldError | undefined>();
+  ): Promise<Map<AppendEntry, RingfoldError | NewKey[]>> {
+    const results = new Map<AppendEntry, RingfoldError | NewKey[]>();
     const first = entries.find((entry) => this.concerns(entry));
-    if (first === undefined) return errors;
+    if (first === undefined) return results;
     const states = await this.#statesOf(first, hash, context);
     const copy = this.#copy;
     const address = customerAddress('', first.customerId, hash);
@@ -147,14 +147,21 @@ export class RuleCheckedWrites {
       const rules = this.#rulesFor(stream);
       if (this.#isChecked(stream)) {
         const stored = failure ?? (headOf(customer, aggregate.type) && state);
-        const error =
+        const result =
           (rules &&
             (failure
               ? rules.withoutState(failure, events)
               : failureOf(() => rules.check(state, events, readStreams)))) ??
-          (await this.#keys?.preview(entry.customerId, stream, { stored, others }, events, context));
-        errors.set(entry, error && this.#shownTo(context.principal, error));
-        if (error !== undefined) continue;
+          (await this.#keys?.preview(entry.customerId, stream, { stored, others }, events, context)) ??
+          [];
+        if (result instanceof RingfoldError) {
+          results.set(entry, this.#shownTo(context.principal, result));
+          continue;
+        }
+        results.set(
+          entry,
+          result.filter(({ index }) => this.#maySearch(context.principal, index)),
+        );
       }
       allowedIds.add(latin1Text(entry.appendId));
       customer = advance(customer, tombstone, [commit]);
@@ -162,7 +169,7 @@ export class RuleCheckedWrites {
         for (const event of events) state = aggregate.fold(state, event.read());
       });
     }
-    return errors;
+    return results;
   }
 
   /** The other aggregates whose states the rules of this one get. */
@@ -347,14 +354,22 @@ export class RuleCheckedWrites {
     }
     return withoutKey(withoutRuleReason(error));
   }
+
+  #maySearch(principal: string, index: string): boolean {
+    try {
+      return this.#environment.gate.callerOf(principal)?.maySearch(index, this.#environment.model) ?? true;
+    } catch {
+      return false;
+    }
+  }
 }
 
 /** A failure of the model may quote a state, so the right to search the index is not enough for it. */
 function seesKey(caller: Caller, { code, details }: RingfoldError, model: Model): boolean {
   const index = String(details.index);
-  return (
-    caller.seesSourcesOf('indexes', index, model) || (code === 'KEY_TAKEN' && caller.has('indexes', index))
-  );
+  return code === 'KEY_TAKEN'
+    ? caller.maySearch(index, model)
+    : caller.seesSourcesOf('indexes', index, model);
 }
 
 function eventsOf({ customerId }: AppendEntry, { firstRevision, commit }: NewCommit): NewEvent[] {

@@ -24,8 +24,8 @@ const changes = (...lines: [customerId: string, name: string][]) =>
     )
     .join('');
 
-describe.for([[], ['--dry-run']])('an import with the options %j', (...[words]) => {
-  const options = [words].flat();
+describe.for(['an import', 'a dry run'])('%s', (kind) => {
+  const options = kind === 'a dry run' ? ['--dry-run'] : [];
 
   it('stops at a taken key, and names its holder', async () => {
     const shop = await open(login);
@@ -47,7 +47,7 @@ describe.for([[], ['--dry-run']])('an import with the options %j', (...[words]) 
     expect(await shop.import(file, '--keep-going', ...options)).toMatchObject({
       exitCode: 1,
       events: 3,
-      badLines: 2,
+      failed: 2,
     });
   });
 
@@ -58,21 +58,18 @@ describe.for([[], ['--dry-run']])('an import with the options %j', (...[words]) 
   });
 });
 
-it.for([[], ['--as-of=2025-03-01']])(
-  "stores the withdrawal in a list's row with a taken key: %j",
-  async (words) => {
-    const shop = await open(uniqueIndex('mobile', ({ profile }) => [profile.phone]));
-    const list = (...rows: string[]) => ['Email,Accepts Email Marketing,Phone', ...rows, ''].join('\n');
-    const dated = [words].flat();
-    await shop.import(list('bob@example.com,yes,'), ...dated.map(() => '--as-of=2025-02-01'));
-    const file = list(`bob@example.com,no,${phone}`, 'cy@example.com,yes,');
-    expect(await shop.import(file, '--keep-going', ...dated)).toMatchObject({ exitCode: 1, badLines: 1 });
-    const types = async (email: string) => (await shop.events(email)).map(({ type }) => type);
-    expect(await types('bob@example.com')).toContain('consent-withdrawn');
-    expect(await types('bob@example.com')).not.toContain('phone-changed');
-    expect(await types('cy@example.com')).toContain('consent-given');
-  },
-);
+it.for(['undated', 'dated'])("stores the withdrawal in a list's row with a taken key: %s", async (kind) => {
+  const shop = await open(uniqueIndex('mobile', ({ profile }) => [profile.phone]));
+  const list = (...rows: string[]) => ['Email,Accepts Email Marketing,Phone', ...rows, ''].join('\n');
+  const dated = kind === 'dated' ? ['--as-of=2025-03-01'] : [];
+  await shop.import(list('bob@example.com,yes,'), ...dated.map(() => '--as-of=2025-02-01'));
+  const file = list(`bob@example.com,no,${phone}`, 'cy@example.com,yes,');
+  expect(await shop.import(file, '--keep-going', ...dated)).toMatchObject({ exitCode: 1, failed: 1 });
+  const types = async (email: string) => (await shop.events(email)).map(({ type }) => type);
+  expect(await types('bob@example.com')).toContain('consent-withdrawn');
+  expect(await types('bob@example.com')).not.toContain('phone-changed');
+  expect(await types('cy@example.com')).toContain('consent-given');
+});
 
 it('keeps out the payment of an order with a taken key', async () => {
   const totals = defineIndex({
@@ -85,12 +82,18 @@ it('keeps out the payment of an order with a taken key', async () => {
   const shop = await open(totals);
   await shop.import(table([shopifyOrder('ana@example.com', 1, 40)]));
   const file = table([shopifyOrder('bob@example.com', 2, 40), shopifyOrder('bob@example.com', 3, 50)]);
-  expect(await shop.import(file, '--keep-going')).toMatchObject({ exitCode: 1, badLines: 1 });
+  expect(await shop.import(file, '--keep-going')).toMatchObject({ exitCode: 1, failed: 1 });
   expect(await shop.sums('bob@example.com')).toMatchObject({ orders: 1, placed: 50, paid: 50 });
 });
 
-it("stores an order whose buyer's address is taken", async () => {
-  const shop = await open(login);
-  const summary = await shop.import(table([shopifyOrder('taken@example.com', 1, 40)]), '--keep-going');
-  expect(await shop.sums('taken@example.com'), summary.output).toMatchObject({ orders: 1, paid: 40 });
+it('stores an order whose billing name is taken, and reports its line', async () => {
+  const shop = await open(uniqueIndex('name', ({ profile }) => [profile.name]));
+  const order = (email: string, number: number) =>
+    table([shopifyOrder(email, number, 40, { 'Billing Name': 'Al Li' })]);
+  await shop.import(order('ana@example.com', 1));
+  expect(await shop.import(order('bob@example.com', 2), '--keep-going')).toMatchObject({
+    exitCode: 1,
+    failed: 1,
+  });
+  expect(await shop.sums('bob@example.com')).toMatchObject({ orders: 1, paid: 40 });
 });

@@ -253,12 +253,17 @@ class CheckAppendsResponse(_Message):
     def __init__(self, *, last_revision: int | None = ..., has_events: bool | None = ..., checks: Sequence[AppendCheck] | None = ..., rule_reads: Sequence[str] | None = ...) -> None: ...
 
 class AppendCheck(_Message):
+    class NewKey(_Message):
+        index: str
+        key: str
+        def __init__(self, *, index: str | None = ..., key: str | None = ...) -> None: ...
     error: ErrorDetail
     known: AppendBatchResponse.Result
     is_removed: bool
     has_rules: bool
     rule_error: ErrorDetail
-    def __init__(self, *, error: ErrorDetail | None = ..., known: AppendBatchResponse.Result | None = ..., is_removed: bool | None = ..., has_rules: bool | None = ..., rule_error: ErrorDetail | None = ...) -> None: ...
+    new_keys: Sequence[AppendCheck.NewKey]
+    def __init__(self, *, error: ErrorDetail | None = ..., known: AppendBatchResponse.Result | None = ..., is_removed: bool | None = ..., has_rules: bool | None = ..., rule_error: ErrorDetail | None = ..., new_keys: Sequence[AppendCheck.NewKey] | None = ...) -> None: ...
 
 class GetRequest(_Message):
     customer_id: str

@@ -77,6 +77,8 @@ export class DryRunStore implements ImportStore {
   readonly #begun = new OccurrenceCounter();
   /** The streams that lines of an export would add events to. Such events are in no overlay. */
   readonly #restored = new OccurrenceCounter();
+  /** Has each key that a planned append takes, both alone and with its customer. */
+  readonly #keys = new OccurrenceCounter();
 
   constructor(node: CheckedStore, callOptions: CallOptions) {
     this.#node = node;
@@ -103,7 +105,9 @@ export class DryRunStore implements ImportStore {
       if (check.status === 'refused') return { ok: false, error: check.error };
       if (check.status !== 'new') return check.outcome;
       const error =
-        conflictOf(item, check.head) ?? this.#refusalBy(check.rules, item, diverged.has(streamOf(item)));
+        conflictOf(item, check.head) ??
+        this.#refusalBy(check.rules, item, diverged.has(streamOf(item))) ??
+        this.#takeKeys(check.rules, item);
       if (error !== undefined && check.rules?.error === undefined) diverged.add(streamOf(item));
       return error === undefined ? this.#plan(item, check.head) : { ok: false, error };
     });
@@ -223,6 +227,20 @@ export class DryRunStore implements ImportStore {
       this.uncertain.refusedCount++;
       this.uncertain.firstRefusal ||= `customer ${customerId}: ${rules.error.message}`;
     }
+    return undefined;
+  }
+
+  /** Records the append's new keys, or returns its refusal if one is planned for another customer. */
+  #takeKeys(rules: RuleCheck | undefined, { customerId }: AppendItem): RingfoldError | undefined {
+    const digests: string[] = [];
+    for (const { index, key } of rules?.newKeys ?? []) {
+      const [any, own] = [digestOf(`${index} ${key}`), digestOf(`${index} ${key} ${customerId}`)];
+      digests.push(any, own);
+      if (this.#keys.countOf(any) === this.#keys.countOf(own)) continue;
+      const message = `another line gives the key ${key} in the unique index '${index}' to another customer`;
+      return new RingfoldError('KEY_TAKEN', message, { details: { index, key } });
+    }
+    for (const digest of digests) this.#keys.next(digest);
     return undefined;
   }
 
