@@ -5,9 +5,9 @@ const CHECKS = 'src/partition/unique/key-checks.ts';
 const SEARCHES = 'src/service/queries/holder-searches.ts';
 const RESERVATIONS = 'src/service/queries/key-reservations.ts';
 
-const DUPLICATE = { caughtBy: ['unique-keys'], world: 'uniqueKeys' } as const;
+const BREAKS_LAW = { caughtBy: ['unique-keys'], world: 'uniqueKeys' } as const;
 
-/** Bugs that give two customers one key of a unique index. */
+/** Bugs that give two customers one key of a unique index, or refuse a free key. */
 export const UNIQUE_KEY_BUGS: readonly PlantedBug[] = [
   {
     name: 'an owner reads its index before its reservations',
@@ -19,29 +19,40 @@ export const UNIQUE_KEY_BUGS: readonly PlantedBug[] = [
         'andThen(found, () => (readReservations(), holders))',
       ),
     ],
-    ...DUPLICATE,
+    ...BREAKS_LAW,
   },
   {
     name: 'the reservation of an offered entry ends when its caller leaves',
     patches: [endsOfferedReservation('write.context.signal')],
-    ...DUPLICATE,
+    ...BREAKS_LAW,
   },
   {
     name: 'the reservation of an offered entry ends with a split',
     patches: [endsOfferedReservation('signal')],
-    ...DUPLICATE,
+    ...BREAKS_LAW,
   },
   {
     name: 'a write does not wait for rivals with higher ids',
     patches: [replace(RESERVATIONS, 'return isHeld && awaited.length === 0;', 'return isHeld;')],
-    ...DUPLICATE,
+    ...BREAKS_LAW,
   },
   {
     name: 'an owner ignores the keys that its index has not counted yet',
     patches: [
       insertAfter('src/partition/unique/recent-keys.ts', 'mayHave(hash: number): boolean {', 'return false;'),
     ],
-    ...DUPLICATE,
+    ...BREAKS_LAW,
+  },
+  {
+    name: 'a key that is only reserved is reported as taken',
+    patches: [replace(RESERVATIONS, 'others.find(({ isReserved }) => !isReserved)', 'others[0]')],
+    ...BREAKS_LAW,
+  },
+  {
+    name: 'a refused write keeps its reservation',
+    patches: [replace(RESERVATIONS, 'release(); throw thrown;', 'throw thrown;')],
+    caughtBy: ['liveness'],
+    world: 'uniqueKeys',
   },
 ];
 
