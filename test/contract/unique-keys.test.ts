@@ -18,7 +18,16 @@ import { account, accountModel, anAccountAppend, emailIndex } from '../support/a
 import { aHistory, aStoredEvent } from '../support/histories.js';
 import { onceBuilt } from '../support/once-built.js';
 import { anyCall } from '../support/open-node.js';
-import { anAppend, anEvent, appendIdOf, aRemove, aWrite, eventsOf } from '../support/store-requests.js';
+import {
+  aGet,
+  anAppend,
+  anEvent,
+  appendIdOf,
+  aRemove,
+  aWrite,
+  eventsOf,
+  stateOf,
+} from '../support/store-requests.js';
 import { newDatabase, openNode, openShopNode } from './engine.js';
 import { all } from './view-model.js';
 
@@ -142,6 +151,48 @@ describe('a unique index', () => {
     await setEmails('ada', 'new@x');
     await setEmails('bob', 'ada@x');
     expect(await holders('login', 'ada@x')).toEqual(['bob']);
+  });
+
+  it('leaves lookups as they are, also conditional ones after a redaction', async () => {
+    await open();
+    const get = (more = {}) => node.store.get(aGet('ada', { aggregateType, ...more }), anyCall);
+    await setEmails('ada', 'a');
+    const events = [anEvent('seats', { s: 1 }), anEvent('emails', ['b'])];
+    await node.store.append(anAppend('ada', events, { aggregateType }), anyCall);
+    const { result, state } = await stateOf(node.store, 'ada', { aggregateType });
+    expect(state).toEqual({ emails: ['b'], seats: { s: 1 }, notes: '' });
+    await restart();
+    expect(await get()).toEqual({ ...result, sessionToken: expect.any(String) });
+    const { sessionToken } = await get();
+    const replacement = utf8Bytes('["x"]');
+    await node.store.redact(
+      { customerId: 'ada', aggregateType, revision: 0, path: ['data'], replacement },
+      anyCall,
+    );
+    await setEmails('ada', 'c');
+    const notModifiedSince = { revision: 3, stateVersion: account.stateVersion, sessionToken };
+    expect(await get({ notModifiedSince })).toMatchObject({ status: 'found', revision: 3 });
+  });
+
+  it('takes no key for a field that a fold has set to undefined', async () => {
+    const desk = defineAggregate({
+      type: 'desk',
+      stateVersion: 1,
+      initial: {} as Record<string, number | undefined>,
+      events: {
+        booked: {
+          schema: z.object({ name: z.string(), days: z.int().optional() }),
+          fold: (state, { data }) => ({ ...state, [data.name]: data.days }),
+        },
+      },
+    });
+    const byName = defineIndex({ name: 'desk', version: 1, of: desk, unique: true, keys: Object.keys });
+    await open(createModel([desk], [byName]));
+    const book = (id: string, data: object) =>
+      node.store.append(anAppend(id, [anEvent('booked', data)], { aggregateType: 'desk' }), anyCall);
+    await book('ada', { name: 'd', days: 1 });
+    await book('bob', { name: 'd' });
+    expect(await codeOf(book('bob', { name: 'd', days: 2 }))).toBe('KEY_TAKEN');
   });
 
   it('gives a key to one of a thousand callers', async () => {

@@ -1,5 +1,5 @@
 /** Finds the keys that a write would add to unique indexes. Keys are encoded, and held as Latin-1 texts. */
-import { latin1Text } from '../../lib/binary/bytes.js';
+import { latin1Text, parseJsonBytes } from '../../lib/binary/bytes.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
 import { encodeState } from './encode-state.js';
@@ -39,42 +39,49 @@ export interface StreamState {
   readonly stored: unknown;
 }
 
-/** Leaves out the indexes that certainly get no new key. @throws any failure but FOLD_FAILED */
+/**
+ * Leaves out the indexes that certainly get no new key.
+ * @param onFolded gets the encoded state after all events, if an index has needed it
+ * @throws any failure but FOLD_FAILED
+ */
 export function keyChangesOf(
   indexes: readonly Index[],
   customerId: string,
   { aggregate, stored }: StreamState,
   events: readonly NewEvent[],
+  onFolded?: (state: Uint8Array) => void,
 ): KeyChange[] {
-  const states = [stored ?? aggregate.initial];
+  const folded = [stored ?? aggregate.initial];
+  const states = [folded[0]];
+  /** An index gets a state as a lookup returns it: passed through JSON, and only if it is not too large. */
   const stateAfter = (count: number) => {
     if (stored instanceof RingfoldError) throw stored;
-    while (states.length <= count)
-      states.push(aggregate.fold(states.at(-1), events[states.length - 1]!.read()));
+    if (states[count] !== undefined) return states[count];
+    while (folded.length <= count)
+      folded.push(aggregate.fold(folded.at(-1), events[folded.length - 1]!.read()));
+    const encoded = encodeState(folded[count], aggregate.type, customerId);
+    if (count === events.length) onFolded?.(encoded);
+    states[count] = parseJsonBytes(encoded);
     return states[count];
   };
   const keysOfEvent = (index: Index, event: NewEvent, at: number) =>
     index.eventTypes.size === 0 || index.eventTypes.has(event.type)
       ? index.keysOfEvent!(projectedEvent(aggregate, event.read(), () => stateAfter(at + 1)))
       : [];
-  const finalKeys = (index: Index) => {
-    const state = stateAfter(events.length);
-    // An index also leaves out a customer whose state is too large to be read.
-    encodeState(state, aggregate.type, customerId);
-    return index.keysOf(state, customerId);
-  };
   const changeOf = (index: Index): KeyChange => {
     if (index.keysOfEvent !== undefined) {
       const keys = textsOf(() => events.flatMap((event, at) => keysOfEvent(index, event, at)));
       return { index, keys, areNew: stored === undefined };
     }
     const before = stored === undefined ? [] : textsOf(() => index.keysOf(stateAfter(0), customerId));
-    const after = textsOf(() => finalKeys(index));
+    const after = textsOf(() => index.keysOf(stateAfter(events.length), customerId));
     if (!Array.isArray(before) || !Array.isArray(after))
       return { index, keys: after, areNew: Array.isArray(before) };
     return { index, keys: after.filter((key) => !before.includes(key)), areNew: true };
   };
-  return indexes.map(changeOf).filter(({ keys }) => !Array.isArray(keys) || keys.length > 0);
+  // Guarding a call against loops costs more than most calls do, so these share one guard.
+  const changes = aggregate.batch?.(() => indexes.map(changeOf)) ?? indexes.map(changeOf);
+  return changes.filter(({ keys }) => !Array.isArray(keys) || keys.length > 0);
 }
 
 function textsOf(keysOf: () => readonly IndexKey[]): string[] | RingfoldError {

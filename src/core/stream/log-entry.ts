@@ -72,6 +72,8 @@ export interface StreamAppend {
   events: readonly EntryEvent[];
   /** What the events add to the indexes with key rows. Undefined: the views job finds that out. From feature level 12 on. */
   keys?: readonly IndexKey[] | undefined;
+  /** The state after the events, if the leader has folded it at the expected revision. It is never encoded. */
+  folded?: { readonly stateVersion: number; readonly state: Uint8Array } | undefined;
 }
 
 export interface IndexKey {

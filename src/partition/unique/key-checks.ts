@@ -156,14 +156,13 @@ export class KeyChecks {
     stream: StreamAppend,
     { stored, others }: KeyStates,
     events: readonly NewEvent[],
+    onFolded?: (folded: StreamAppend['folded']) => void,
   ): KeyChange[] {
     const { model, uniqueIndexes } = this.#environment;
+    const aggregate = model.aggregate(stream.aggregateType);
     const own = uniqueIndexes.filter((index) => changesKeys(stream, index) && !others?.has(index));
-    const changes = keyChangesOf(
-      own,
-      customerId,
-      { aggregate: model.aggregate(stream.aggregateType), stored },
-      events,
+    const changes = keyChangesOf(own, customerId, { aggregate, stored }, events, (state) =>
+      onFolded?.({ stateVersion: aggregate.stateVersion, state }),
     );
     for (const [index, other] of others ?? []) {
       // The previous model's indexes stop at an event of the second step, so they have no keys to reserve.

@@ -44,6 +44,7 @@ export interface NewCommit {
   aggregateType: string;
   firstRevision: number;
   commit: Commit;
+  folded?: StreamAppend['folded'];
 }
 
 export interface AppendDecision {
@@ -289,6 +290,7 @@ export function newCommit(
     aggregateType: stream.aggregateType,
     firstRevision: before === undefined ? 0 : before.lastRevision + 1,
     commit,
+    folded: stream.folded,
   };
 }
 

@@ -318,7 +318,13 @@ export class RuleCheckedWrites {
       if (!this.#keys?.concerns(stream)) continue;
       const read = states.get(aggregateType);
       const stored = read instanceof RingfoldError ? read : headOf(customer, aggregateType) && storedState;
-      changes.push(...this.#keys.changesOf(entry.customerId, stream, { stored, others }, newEvents));
+      // A cached state also names the stream's last redaction, which only a lookup finds out.
+      const keepState = (folded: StreamAppend['folded']) => {
+        if (!customer?.hasTombstone) streams[at]!.folded = folded;
+      };
+      changes.push(
+        ...this.#keys.changesOf(entry.customerId, stream, { stored, others }, newEvents, keepState),
+      );
     }
     const decided = { ...entry, streams };
     if (guards.length > 0) decided.guards = [...(entry.guards ?? []), ...guards];

@@ -27,7 +27,7 @@ import type { TailCommit, TailRemoval } from '../feed/packed-entries.js';
 import { redactionNotice } from '../feed/removal-scan.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { PartitionCopy } from '../partition-copy.js';
-import type { CopyFoldCache } from '../read/fold-cache.js';
+import type { CachedState, CopyFoldCache } from '../read/fold-cache.js';
 import type { StateWatchers } from '../read/state-watchers.js';
 import { applyRedaction } from '../redaction/apply-redaction.js';
 import { applyRestoration } from '../restore/apply-restoration.js';
@@ -63,6 +63,8 @@ export interface StateMachineOptions {
 /** What was applied, but is not yet shown to readers. */
 type Applied =
   | ({ kind: 'commit' } & TailCommit)
+  /** The leader knows the state after the commit before this item. */
+  | { kind: 'state'; address: CustomerAddress; aggregateType: string; state: CachedState }
   /** Something is to be cleared from disk. */
   | { kind: 'erasure'; requestedAtMs: number }
   /** A value was put that expires at this time. */
@@ -235,6 +237,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     if (changed !== undefined) this.copy.tail.keepAfter(changed.keepers.map(indexInTail));
     for (const applied of sealed) {
       if (applied.kind === 'commit') this.publishCommit(applied);
+      else if (applied.kind === 'state') this.#publishState(applied);
       else if (applied.kind === 'removal') this.publishRemoval(applied.removal);
       else if (applied.kind === 'redaction') this.publishRedaction(applied.entry, applied.notice);
       else if (applied.kind === 'expiry') expiry.expect(applied.atMs);
@@ -308,7 +311,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const { retention } = this.options;
     const isHistory = outcome.kind === 'restored';
     if (commits.length > 0 || isHistory) this.copy.journal.record(index, address.hash);
-    for (const { aggregateType, firstRevision, commit } of commits) {
+    for (const { aggregateType, firstRevision, commit, folded } of commits) {
       const row = encodeCommit(commit);
       const applied = {
         kind: 'commit',
@@ -322,6 +325,11 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       this.target.rows.putCommit(batch, address, applied);
       if (isHistory) this.copy.checkpoints.keyRows.recordKeyless(aggregateType, index);
       this.applied.push(applied);
+      if (folded !== undefined) {
+        const revision = firstRevision + commit.events.length - 1;
+        const state = { ...folded, revision, recordedAtMs: commit.recordedAtMs, current: true };
+        this.applied.push({ kind: 'state', address, aggregateType, state });
+      }
       if (!isHistory && !isReserved(aggregateType)) this.busyCustomers.count(customerId);
       if (!retention.hasLimit(aggregateType)) continue;
       if (retention.isTooLong(headOf(this.target.rows.latest(address), aggregateType)!))
@@ -401,6 +409,12 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.options.foldCache.outdate(entry.customerId, entry.aggregateType);
     this.copy.tail.append(entry);
     this.options.watchers.changed(entry.customerId, entry.aggregateType);
+  }
+
+  #publishState({ address, aggregateType, state }: Extract<Applied, { kind: 'state' }>): void {
+    // After a split, the customer's removal would not reach this copy's cache.
+    if (this.copy.keys.has(address.hash))
+      this.options.foldCache.set(address.customerId, aggregateType, state);
   }
 
   private publishRedaction(entry: RedactEntry, notice: TailRemoval): void {
