@@ -51,7 +51,23 @@ describe.for(['an import', 'a dry run'])('%s', (kind) => {
     });
   });
 
-  it('lets a later line take the key that an earlier one has given up', async () => {
+  it.for([[], ['--as-of=2025-03-01']].map((words) => ({ words })))(
+    'refuses one of two rows of a list with the same key: $words',
+    async ({ words }) => {
+      const shop = await open(uniqueIndex('mobile', ({ profile }) => [profile.phone]));
+      const rows = ['bob', 'cy'].map((name) => ({
+        Email: `${name}@example.com`,
+        'Accepts Email Marketing': 'yes',
+        Phone: '+49307654321',
+      }));
+      expect(await shop.import(table(rows), '--keep-going', ...words, ...options)).toMatchObject({
+        exitCode: 1,
+        failed: 1,
+      });
+    },
+  );
+
+  it('lets a customer take its former key again', async () => {
     const shop = await open(login);
     const file = changes(['bob', 'a'], ['bob', 'b'], ['bob', 'a']);
     expect(await shop.import(file, ...options)).toMatchObject({ exitCode: 0, events: 3 });

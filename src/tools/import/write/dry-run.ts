@@ -108,7 +108,7 @@ export class DryRun {
 function uncertaintyText({ count, refusedCount, firstRefusal }: DryRunStore['uncertain']): string {
   const refusals = refusedCount === 0 ? '' : ` They refused ${refusedCount}, such as for ${firstRefusal}.`;
   return (
-    `The model's rules have judged ${counted(count, 'append')} without some earlier lines of the same customer.${refusals} ` +
+    `The model's rules or unique indexes have judged ${counted(count, 'append')} without some earlier lines of the same customer.${refusals} ` +
     'The dry run counts all as imported, but the import may refuse some.'
   );
 }
