@@ -318,9 +318,8 @@ export class RuleCheckedWrites {
       if (!this.#keys?.concerns(stream)) continue;
       const read = states.get(aggregateType);
       const stored = read instanceof RingfoldError ? read : headOf(customer, aggregateType) && storedState;
-      // A cached state also names the stream's last redaction, which only a lookup finds out.
       const keepState = (folded: StreamAppend['folded']) => {
-        if (!customer?.hasTombstone) streams[at]!.folded = folded;
+        streams[at]!.folded = folded;
       };
       changes.push(
         ...this.#keys.changesOf(entry.customerId, stream, { stored, others }, newEvents, keepState),

@@ -325,7 +325,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       this.target.rows.putCommit(batch, address, applied);
       if (isHistory) this.copy.checkpoints.keyRows.recordKeyless(aggregateType, index);
       this.applied.push(applied);
-      if (folded !== undefined) {
+      // With a tombstone, the cached state must name the last redaction, and the revisions may differ from the leader's guess.
+      if (folded !== undefined && !this.target.rows.latest(address)!.hasTombstone) {
         const revision = firstRevision + commit.events.length - 1;
         const state = { ...folded, revision, recordedAtMs: commit.recordedAtMs, current: true };
         this.applied.push({ kind: 'state', address, aggregateType, state });
