@@ -51,18 +51,20 @@ export function keyChangesOf(
   events: readonly NewEvent[],
   onFolded?: (state: Uint8Array) => void,
 ): KeyChange[] {
-  const folded = [stored ?? aggregate.initial];
-  const states = [folded[0]];
-  /** An index gets a state as a lookup returns it: passed through JSON, and only if it is not too large. */
+  const states = [stored ?? aggregate.initial];
   const stateAfter = (count: number) => {
     if (stored instanceof RingfoldError) throw stored;
-    if (states[count] !== undefined) return states[count];
-    while (folded.length <= count)
-      folded.push(aggregate.fold(folded.at(-1), events[folded.length - 1]!.read()));
-    const encoded = encodeState(folded[count], aggregate.type, customerId);
-    if (count === events.length) onFolded?.(encoded);
-    states[count] = parseJsonBytes(encoded);
+    while (states.length <= count) {
+      const state = aggregate.fold(states.at(-1), events[states.length - 1]!.read());
+      states.push(states.length < events.length ? state : asLookedUp(state));
+    }
     return states[count];
+  };
+  /** An index gets a state as a lookup returns it: passed through JSON, and only if it is not too large. */
+  const asLookedUp = (state: unknown) => {
+    const encoded = encodeState(state, aggregate.type, customerId);
+    onFolded?.(encoded);
+    return parseJsonBytes(encoded);
   };
   const keysOfEvent = (index: Index, event: NewEvent, at: number) =>
     index.eventTypes.size === 0 || index.eventTypes.has(event.type)
