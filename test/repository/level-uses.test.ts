@@ -18,7 +18,7 @@ const ADVICE =
 
 /** Below the flag's level, these uses keep an old behaviour. */
 const OLD_BEHAVIOURS: UsesByFlag = {
-  uniqueKeys: 3,
+  uniqueKeys: 4,
   countedTimes: 1,
   consentOrder: 1,
   recordedModel: 5,

@@ -72,7 +72,7 @@ Fields of "totals":
                     message, and fields that depend on the kind
   failingSegments   segment, reason
   failingViews      kind, name, version, customerId, reason, and an outcome:
-                    stops, or leaves-out
+                    stops, or leaves-out; isUnique for a unique index
   duplicateKeys     index, count, and an example: key, customerIds
   rebuiltSegments   names
   unchecked         what, reason

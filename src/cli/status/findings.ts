@@ -205,30 +205,37 @@ function database({ members }: ClusterStatus): Finding[] {
 }
 
 /** Checks indexes and projections. Each node reports the partitions that it leads. */
-function derived({ members }: ClusterStatus): Finding[] {
+function derived({ members, featureLevel }: ClusterStatus): Finding[] {
   const reported = members.flatMap(({ node }) => node?.derived ?? []);
   return [...Map.groupBy(reported, keyOfView).values()].flatMap((parts): Finding[] => {
     const definition = viewsText([parts[0]!]).text;
     const findings: Finding[] = [];
-    const add = (kind: FindingKind, message: string) =>
-      findings.push({ severity: 'warning', kind, message: `${definition} ${message}` });
+    const add = (kind: FindingKind, message: string, severity: Finding['severity'] = 'warning') =>
+      findings.push({ severity, kind, message: `${definition} ${message}` });
+    const isUnique = members.some(({ node }) => node?.modelStatus?.uniqueIndexes.includes(parts[0]!.name));
+    const [reads, severity] =
+      isUnique && featureLevel >= FEATURE_LEVELS.uniqueKeys
+        ? (['reads and all writes with a new key', 'problem'] as const)
+        : (['reads', 'warning'] as const);
     const { stoppedBy } = parts.find((part) => part.stoppedBy !== '') ?? {};
     if (stoppedBy !== undefined) {
-      const message = `${printable(stoppedBy)}. Until then, its reads fail and no events that it needs are truncated`;
+      const message = `${printable(stoppedBy)}. Until then, its ${reads} fail and no events that it needs are truncated`;
       findings.push({ severity: 'problem', kind: 'derived_stopped', message });
     }
     if (parts.some((part) => part.isPartial))
       add(
         'derived_partial',
-        'is partial, so its reads fail: a restore, an import or a recovery has brought truncated streams, and it ' +
+        `is partial, so its ${reads} fail: a restore, an import or a recovery has brought truncated streams, and it ` +
           'has only their remaining events. If that will do, set `retainedOnly: true` in its definition',
+        severity,
       );
     const failures = parts.reduce((sum, part) => sum + part.failures, 0);
     const { lastFailure = '' } = parts.find((part) => part.lastFailure !== '') ?? {};
     if (failures > 0)
       add(
         'derived_failing',
-        `left out ${failures === 1 ? 'an event or a customer' : `${failures} events or customers`}, so its ${isBuiltInViewVersion(parts[0]!.version) ? 'totals' : 'reads'} fail. One failure: ${printable(lastFailure)}`,
+        `left out ${failures === 1 ? 'an event or a customer' : `${failures} events or customers`}, so its ${isBuiltInViewVersion(parts[0]!.version) ? 'totals' : reads} fail. One failure: ${printable(lastFailure)}`,
+        severity,
       );
     if (parts.some((part) => part.isChanged))
       add(
@@ -247,8 +254,8 @@ function derived({ members }: ClusterStatus): Finding[] {
       add(
         'derived_clashing',
         `is unique, but customers share ${counted(clashes, 'key')}, such as ${printable(clashingKey)}. They existed ` +
-          'already, or a history, a redaction or a new version has made them. List the holders with `ringfold find`, ' +
-          'and give all but one another key, or remove them',
+          'already, or a history, a redaction or a new version has made them. `ringfold totals` counts the holders ' +
+          'of each key, and `ringfold find` lists them. Give all but one another key, or remove them',
       );
     return findings;
   });

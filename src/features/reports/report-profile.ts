@@ -59,7 +59,10 @@ export async function reportProfile(
     imported === undefined ? store(parts, addressed, context) : storeRow(parts, addressed, imported, context);
   const whole: Addressed = { source, statement, customer, isNamed: true };
   const withdrawing = withdrawalsOf(statement);
-  if (withdrawing === undefined) return await write(whole);
+  if (withdrawing === undefined)
+    return await write(whole).catch((thrown) => {
+      throw isConstraintError(thrown) ? withOutcome(thrown, 'the profile was not stored') : thrown;
+    });
 
   const withdrawal: Addressed = {
     source,

@@ -64,7 +64,7 @@ export function consequencesJson(consequences: Consequences): object {
 export function isHarmful({ failingSegments, failingViews, changes }: Consequences): boolean {
   return (
     failingSegments.length > 0 ||
-    failingViews.some(({ outcome }) => outcome === 'stops') ||
+    failingViews.some(({ outcome, isUnique }) => outcome === 'stops' || isUnique) ||
     changes.some(({ kind }) => kind === 'masks-removed')
   );
 }
@@ -148,8 +148,9 @@ function changeLine(change: ModelChange, all: readonly ModelChange[]): Line | un
   }
 }
 
-function failingViewText({ kind, name, outcome, reason }: FailingView): string {
-  return `${kind} '${name}' would ${outcome === 'stops' ? 'stop' : 'leave out a customer'}: ${reason}`;
+function failingViewText({ kind, name, outcome, isUnique, reason }: FailingView): string {
+  const writes = isUnique ? ', and refuse every new key' : '';
+  return `${kind} '${name}' would ${outcome === 'stops' ? 'stop' : 'leave out a customer'}${writes}: ${reason}`;
 }
 
 function duplicatesText({ index, count, example: { key, customerIds } }: DuplicateKeys): string {
@@ -167,7 +168,7 @@ function refusedText({ aggregate, event, cause, count, latest }: RefusedAppends)
 function deploymentText({ deployment, changes, refusal }: Consequences): string {
   // The correction may be a new version, which changes the number of steps.
   if (refusal !== undefined && deployment !== 'incompatible')
-    return 'A node would not start with this model. Correct it, and rehearse again.';
+    return 'A node would not start with this model. Unless you mean to use --accept-change, correct it, and rehearse again.';
   const firstOf = (applies: (change: ModelChange) => boolean) =>
     printable(changeText(changes.find(applies)!));
   switch (deployment) {

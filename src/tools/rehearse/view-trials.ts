@@ -16,6 +16,8 @@ type View = Index | Projection;
 export interface FailingView extends ViewName {
   /** `stops`: its reads would fail. `leaves-out`: they would fail until the customer is repaired. */
   readonly outcome: 'stops' | 'leaves-out';
+  /** Set for a unique index. Every write with a new key would fail too. */
+  readonly isUnique?: true;
   readonly customerId: string;
   readonly reason: string;
 }
@@ -113,7 +115,8 @@ export class ViewTrials {
 
   #record(view: View, outcome: FailingView['outcome'], customerId: string, reason: string): void {
     const { kind, name, version, aggregateType } = view;
-    this.failing.push({ kind, name, version, outcome, customerId, reason });
+    const unique = view.kind === 'index' && view.isUnique && { isUnique: true as const };
+    this.failing.push({ kind, name, version, outcome, ...unique, customerId, reason });
     const count = this.failing.filter((one) => one.name === name && one.version === version).length;
     if (outcome === 'leaves-out' && count < INDEX_FAILURES_MAX) return;
     const others = this.#views.get(aggregateType)!.filter((one) => one !== view);

@@ -173,7 +173,7 @@ describe('what `rehearse` names beside the states', () => {
       (await runAt(await sharedNode(), ['rehearse', await fileOf(model)])).stdout;
     expect(await textOf(RUNNING)).toContain('One step is enough');
     const refused = await textOf(RUNNING.replace('+ data.by', '- data.by'));
-    expect(refused).toMatch(/Correct it, and rehearse again\.\n$/);
+    expect(refused).toMatch(/correct\sit,\sand\srehearse\sagain\.\n$/);
     expect(refused).not.toContain('One step');
   });
 

@@ -71,3 +71,12 @@ it('counts the duplicates that a new version of a unique index makes', async () 
   const lowerCase = withIndex(`unique: true, ${KEYS}, normalize: (text) => text.toLowerCase()`, 2);
   expect((await totals(lowerCase)).duplicateKeys).toMatchObject([{ count: 1, example: { key: 'ana' } }]);
 });
+
+it('fails if a unique index would leave out a customer, because that stops every new key', async () => {
+  const { printed, totals } = await nodeWithLogins(USER, { a: ['ana'] });
+  const throwing = "keys: () => { throw new Error('torn'); }";
+  expect(await totals(withIndex(throwing))).toMatchObject({ exitCode: EXIT.differs });
+  expect(await totals(withIndex(`unique: true, ${throwing}`))).toMatchObject({ exitCode: EXIT.failed });
+  const { lines } = await printed(withIndex(`unique: true, ${throwing}`));
+  expect(lines.join(' ')).toMatch(/leave out a customer, and refuse\s+every\s+new\s+key/);
+});
