@@ -101,7 +101,8 @@ export function decodeRunMatches(bytes: Uint8Array): RunMatches {
 /** Asks who has reserved or has these keys of a unique index. */
 export interface HoldersQuery extends Pick<RemoteKeyQuery, 'partitions' | 'rangeEnds'> {
   readonly index: string;
-  readonly keys: readonly Uint8Array[];
+  readonly versions: readonly number[];
+  readonly keys: readonly { readonly version: number; readonly key: Uint8Array }[];
   readonly isRepair: boolean;
 }
 
@@ -117,7 +118,7 @@ export function encodeHoldersQuery(query: HoldersQuery): Uint8Array {
 }
 
 export function decodeHoldersQuery(bytes: Uint8Array): HoldersQuery {
-  return messages.KeyHoldersRequest.decode(bytes);
+  return messages.KeyHoldersRequest.decode(bytes) as HoldersQuery;
 }
 
 export function encodeHolders(holders: KeyHolder[]): Uint8Array {

@@ -248,7 +248,9 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     const viewProblems = new ViewProblems(logger);
     const viewVersions = new ViewVersions(parts.model, () => catalog.featureLevel);
     const ownerWatch = new OwnerWatch(engine, clock);
+    const uniqueIndexes = enforcedIndexesOf(parts.model);
     const keyReserver = new KeyReservations({
+      uniqueIndexes,
       model: parts.model,
       clock,
       engine,
@@ -277,7 +279,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
         viewVersions,
-        uniqueIndexes: enforcedIndexesOf(parts.model),
+        uniqueIndexes,
         keyReserver,
         featureLevel: () => catalog.featureLevel,
         catalog,

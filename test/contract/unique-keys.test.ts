@@ -195,6 +195,53 @@ describe('a unique index', () => {
     expect(await codeOf(book('bob', { name: 'd', days: 2 }))).toBe('KEY_TAKEN');
   });
 
+  describe('of an aggregate whose state is its last event', () => {
+    const cell = defineAggregate({
+      type: 'cell',
+      stateVersion: 1,
+      initial: { key: 'default' } as { key: string } | null,
+      events: {
+        set: { schema: z.object({ key: z.string() }).nullable(), fold: (_, { data }) => data },
+        grown: { schema: z.int(), fold: (state, { data }) => state && { key: 'x'.repeat(data) } },
+        seen: { schema: z.null(), fold: (state) => state },
+      },
+    });
+    const common = { name: 'cell', version: 1, of: cell, unique: true };
+    const byKey = defineIndex({ ...common, events: ['set', 'grown'], keys: (state) => [state?.key] });
+    const put = (id: string, ...events: [string, unknown][]) =>
+      codeOf(
+        node.store.append(
+          anAppend(
+            id,
+            events.map((one) => anEvent(...one)),
+            { aggregateType: 'cell' },
+          ),
+          anyCall,
+        ),
+      );
+
+    it('does not take a state of null for the initial one', async () => {
+      await open(createModel([cell], [byKey]));
+      await put('ada', ['set', null]);
+      await put('ada', ['grown', 1]);
+      expect((await stateOf(node.store, 'ada', { aggregateType: 'cell' })).state).toBeNull();
+    });
+
+    it("checks the initial state's key at the first listed event", async () => {
+      await open(createModel([cell], [byKey]));
+      const takeDefault = (id: string) => put(id, ['set', { key: 'default' }]);
+      expect([await takeDefault('ada'), await takeDefault('ada')]).toEqual(['stored', 'stored']);
+      expect([await put('bob', ['seen', null]), await takeDefault('bob')]).toEqual(['stored', 'KEY_TAKEN']);
+    });
+
+    it('refuses a state that is too large in the middle of an append, if its events read it', async () => {
+      const byLength = defineIndex({ ...common, eventKeys: (event) => [Object(event).state.key.length] });
+      await open(createModel([cell], [byLength]));
+      expect(await put('ada', ['grown', LIMITS.stateBytesMax], ['grown', 1])).toBe('FOLD_FAILED');
+      expect(await put('bob', ['grown', 1])).toBe('stored');
+    });
+  });
+
   it('gives a key to one of a thousand callers', async () => {
     await open();
     const ids = Array.from({ length: 1000 }, (_, at) => `c${at}`);
@@ -336,6 +383,20 @@ describe('in the first step of a rollout', () => {
     expect(await codeOf(setEmails('eve', 'a'))).toBe('KEY_TAKEN');
   });
 
+  it("one version's key is not taken for the other's", async () => {
+    const prefixed = defineIndex({
+      name: 'login',
+      version: 2,
+      of: account,
+      unique: true,
+      keys: ({ emails }) => emails.map((one) => `x${one}`),
+    });
+    await open(exact);
+    await setEmails('ada', 'xa');
+    await restart(withPreviousModel(createModel([account], [prefixed]), exact));
+    expect(await codeOf(setEmails('bob', 'a'))).toBe('stored');
+  });
+
   it('the earlier version answers while the new one is being built', async () => {
     await open(exact);
     await setEmails('ada', 'Ada');
@@ -371,4 +432,6 @@ it("an index of built-in fields goes on refusing for a customer whose extension'
   expect(await codeOf(write('bob', 'email-changed', { email: 'ada@example.com' }))).toBe('KEY_TAKEN');
   await write('bob', 'email-changed', { email: 'new@example.com' });
   expect(await codeOf(write('ada', 'email-changed', { email: 'new@example.com' }))).toBe('KEY_TAKEN');
+  await write('ada', 'broke', {});
+  expect(await holders('login', 'ada@example.com')).toEqual(['ada']);
 });

@@ -29,7 +29,7 @@ export function enforcedIndexesOf(model: Model): Index[] {
   return model.indexes.filter(({ name, isUnique }) => isUnique && newest.get(name)?.isUnique).sort(byVersion);
 }
 
-export function byVersion(one: Index, other: Index): number {
+function byVersion(one: Index, other: Index): number {
   return one.version - other.version;
 }
 
@@ -51,20 +51,18 @@ export function keyChangesOf(
   events: readonly NewEvent[],
   onFolded?: (state: Uint8Array) => void,
 ): KeyChange[] {
-  const states = [stored ?? aggregate.initial];
+  const folded = [stored === undefined ? aggregate.initial : stored];
+  const states = new Map([[0, folded[0]]]);
+  /** An index gets a state as a lookup returns it: passed through JSON, and only if it is not too large. */
   const stateAfter = (count: number) => {
     if (stored instanceof RingfoldError) throw stored;
-    while (states.length <= count) {
-      const state = aggregate.fold(states.at(-1), events[states.length - 1]!.read());
-      states.push(states.length < events.length ? state : asLookedUp(state));
-    }
-    return states[count];
-  };
-  /** An index gets a state as a lookup returns it: passed through JSON, and only if it is not too large. */
-  const asLookedUp = (state: unknown) => {
-    const encoded = encodeState(state, aggregate.type, customerId);
-    onFolded?.(encoded);
-    return parseJsonBytes(encoded);
+    return states.getOrInsertComputed(count, () => {
+      while (folded.length <= count)
+        folded.push(aggregate.fold(folded.at(-1), events[folded.length - 1]!.read()));
+      const encoded = encodeState(folded[count], aggregate.type, customerId);
+      if (count === events.length) onFolded?.(encoded);
+      return parseJsonBytes(encoded);
+    });
   };
   const keysOfEvent = (index: Index, event: NewEvent, at: number) =>
     index.eventTypes.size === 0 || index.eventTypes.has(event.type)
@@ -77,13 +75,35 @@ export function keyChangesOf(
     }
     const before = stored === undefined ? [] : textsOf(() => index.keysOf(stateAfter(0), customerId));
     const after = textsOf(() => index.keysOf(stateAfter(events.length), customerId));
+    const builtInPart = index.needsExtension ? undefined : aggregate.hooks?.builtInPart;
+    // If an extension's fold fails, an index of built-in fields goes on without it.
+    if (!Array.isArray(after) && builtInPart !== undefined)
+      return (
+        keyChangesOf([index], customerId, { aggregate: builtInPart, stored }, events)[0] ?? {
+          index,
+          keys: [],
+          areNew: true,
+        }
+      );
     if (!Array.isArray(before) || !Array.isArray(after))
       return { index, keys: after, areNew: Array.isArray(before) };
+    // The index lacks the initial state's keys until the stream has a listed event.
+    if (index.eventTypes.size > 0 && before.some((key) => initialKeysOf(index, aggregate).includes(key)))
+      return { index, keys: after, areNew: false };
     return { index, keys: after.filter((key) => !before.includes(key)), areNew: true };
   };
   // Guarding a call against loops costs more than most calls do, so these share one guard.
   const changes = aggregate.batch?.(() => indexes.map(changeOf)) ?? indexes.map(changeOf);
   return changes.filter(({ keys }) => !Array.isArray(keys) || keys.length > 0);
+}
+
+const INITIAL_KEYS = new WeakMap<Index, readonly string[]>();
+
+function initialKeysOf(index: Index, { initial }: Aggregate): readonly string[] {
+  return INITIAL_KEYS.getOrInsertComputed(index, () => {
+    const keys = textsOf(() => index.keysOf(initial, ''));
+    return Array.isArray(keys) ? keys : [];
+  });
 }
 
 function textsOf(keysOf: () => readonly IndexKey[]): string[] | RingfoldError {

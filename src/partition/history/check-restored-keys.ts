@@ -4,8 +4,9 @@
  *
  * An error names the key and its holder, because an account that may restore may also export everything.
  */
+import { z } from 'zod';
 import type { CallContext, KeyCheck } from '../../core/customer-store.js';
-import { RingfoldError } from '../../core/errors.js';
+import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { withoutAmount } from '../../core/model/index-keys.js';
@@ -32,7 +33,7 @@ export async function checkRestoredKeys(
   if (indexes.length === 0 || featureLevel() < FEATURE_LEVELS.uniqueKeys) return undefined;
   const aggregate = model.aggregate(aggregateType);
   const [earlierState, touched]: [unknown, string[]] = continuation
-    ? JSON.parse(continuation)
+    ? parsed(continuation)
     : [aggregate.initial, []];
   const cut = events[0]?.stateBefore;
   const initial = cut ? newestState(aggregate, parseJsonBytes(cut.state), cut.stateVersion) : earlierState;
@@ -45,7 +46,11 @@ export async function checkRestoredKeys(
   for (const { index, keys } of keyChangesOf(due, customerId, start, newEvents)) {
     if (keys instanceof RingfoldError) throw keysUnknown(index.name, keys);
     const own = (await views.keysOf(index, customerId, false))?.map((key) => latin1Text(withoutAmount(key)));
-    const added = { index: index.name, keys: [...new Set(keys).difference(new Set(own))], isRepair: false };
+    const lacking = [...new Set(keys).difference(new Set(own))].map((key) => ({
+      version: index.version,
+      key,
+    }));
+    const added = { index: index.name, keys: lacking, isRepair: false };
     if (added.keys.length > 0) await keyReserver.checkFree({ customerId, newKeys: [added], context });
   }
   const isTouched = (index: Index) =>
@@ -54,4 +59,12 @@ export async function checkRestoredKeys(
     newEvents.reduce((state, { read }) => aggregate.fold(state, read()), initial),
     indexes.filter(isTouched).map(({ name }) => name),
   ]);
+}
+
+function parsed(continuation: string): [unknown, string[]] {
+  try {
+    return z.tuple([z.unknown(), z.array(z.string())]).parse(JSON.parse(continuation));
+  } catch {
+    throw invalidArgument("the continuation is not from the answer to the stream's previous check");
+  }
 }

@@ -35,10 +35,15 @@ const UNCACHED = { kind: 'time', timeMs: Number.POSITIVE_INFINITY } as const;
 /** Thrown if a split, a restore or a change of leader has overtaken a write before its entry was offered. */
 export const OVERTAKEN = new RingfoldError('UNAVAILABLE', 'the write must be decided again');
 
+export interface VersionKey {
+  readonly version: number;
+  readonly key: string;
+}
+
 /** The keys that a write adds to one index, in any of its versions. */
 export interface NewKeys {
   readonly index: string;
-  readonly keys: readonly string[];
+  readonly keys: readonly VersionKey[];
   /** The index has left the customer out, and the write ends that. */
   readonly isRepair: boolean;
 }
@@ -47,6 +52,8 @@ export interface KeyClaim {
   readonly customerId: string;
   readonly newKeys: readonly NewKeys[];
   readonly context: CallContext;
+  /** When the write arrived, on the monotonic clock. A customer's queued writes would otherwise each wait the whole time. */
+  readonly sinceMs?: number;
   /** Ends a wait by throwing. */
   check?(): void;
 }
@@ -85,8 +92,7 @@ export interface Decision {
 }
 
 /** A write in its customer's turn. */
-export interface CheckedWrite<Result> {
-  readonly context: CallContext;
+export interface CheckedWrite<Result> extends Pick<KeyClaim, 'context' | 'sinceMs'> {
   /** The tenure in which the states were read. */
   readonly tenure: number | undefined;
   /** Decides the write at the present time. Undefined if a state is outdated. */
@@ -186,7 +192,9 @@ export class KeyChecks {
       const newKeys = await this.#newKeys(customerId, this.changesOf(customerId, stream, states, events));
       await this.#environment.keyReserver.checkFree({ customerId, newKeys, context });
       const jsonOf = (key: string) => JSON.stringify(decodeKey(Buffer.from(key, 'latin1')).key);
-      return newKeys.flatMap(({ index, keys }) => keys.map((key) => ({ index, key: jsonOf(key) })));
+      return newKeys.flatMap(({ index, keys }) =>
+        [...new Set(keys.map(({ key }) => jsonOf(key)))].map((key) => ({ index, key })),
+      );
     } catch (thrown) {
       return isKeyError(thrown) ? thrown : modelFailureIn(thrown);
     }
@@ -205,6 +213,7 @@ export class KeyChecks {
       customerId,
       newKeys,
       context: write.context,
+      sinceMs: write.sinceMs,
       check,
     });
     try {
@@ -212,7 +221,7 @@ export class KeyChecks {
       const again = copy.clock.nowMs() === stampedAtMs ? undefined : await write.decide();
       const { entry } = again !== undefined && haveSameKeys(again.changes, first.changes) ? again : first;
       entry.newKeyHashes = newKeys.flatMap(({ keys }) =>
-        keys.map((key) => keyHashOf(Buffer.from(key, 'latin1'))),
+        keys.map(({ key }) => keyHashOf(Buffer.from(key, 'latin1'))),
       );
       check();
       return await write.offer(entry);
@@ -226,9 +235,12 @@ export class KeyChecks {
     const byIndex = new Map<string, NewKeys>();
     for (const change of changes) {
       const stored = change.areNew ? [] : await this.#storedKeys(customerId, change);
-      const { name } = change.index;
+      const { name, version } = change.index;
       const other = byIndex.get(name);
-      const keys = [...new Set([...(other?.keys ?? []), ...addedKeys(customerId, change, stored)])];
+      const keys = [
+        ...(other?.keys ?? []),
+        ...addedKeys(customerId, change, stored).map((key) => ({ version, key })),
+      ];
       const isRepair =
         other?.isRepair || (stored.includes(LEFT_OUT) && change.index.keysOfEvent === undefined);
       if (keys.length > 0) byIndex.set(name, { index: name, keys, isRepair });

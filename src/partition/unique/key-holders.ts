@@ -15,9 +15,9 @@ const HOLDERS_MAX = 2;
 const UNTIMED = { principal: '', deadlineMs: Number.POSITIVE_INFINITY };
 
 export interface HolderSearch {
-  /** The versions of one index, the oldest first. */
+  /** The versions of one index that both nodes have, the oldest first. */
   readonly versions: readonly Index[];
-  readonly keys: readonly { readonly key: Uint8Array; readonly hash: number }[];
+  readonly keys: readonly { readonly version: number; readonly key: Uint8Array; readonly hash: number }[];
   /** The writes repair customers that the index has left out, so other such customers do not fail the search. */
   readonly isRepair: boolean;
   /** Gets the position of a key, and a customer who had it at some moment of the search. */
@@ -25,7 +25,8 @@ export interface HolderSearch {
 }
 
 /**
- * Reports the customers of a partition that have these keys, in all versions of the index that can answer. It covers
+ * Reports the customers of a partition that have these keys, each in its version of the index, unless that version cannot answer.
+ * It covers
  * every entry that the log has answered before the call. Synchronous if nothing has to be waited for.
  * @throws as `ViewsJob.read`, if no version can answer
  */
@@ -53,6 +54,8 @@ function findInVersion(
   index: Index,
   { versions, keys, isRepair, onHolder }: HolderSearch,
 ): void | Promise<void> {
+  const positions = [...keys.keys()].filter((at) => keys[at]!.version === index.version);
+  if (positions.length === 0) return;
   const patienceMs = index === versions[0] ? BUILD_PATIENCE_MS : 0;
   const findExactly = (at: number) => {
     const equals = keys[at]!.key;
@@ -65,12 +68,12 @@ function findInVersion(
   const record = recentKeys?.indexes.includes(index)
     ? views.checkpointAt(index, recentKeys.neededIndex)
     : undefined;
-  if (record === undefined || lacksEvents(index, record)) return startEach(keys.keys(), findExactly);
+  if (record === undefined || lacksEvents(index, record)) return startEach(positions, findExactly);
   // The index may lag. So it can prove that a key is free, but not that a key is still held.
   const isAbsent = (key: Uint8Array) =>
     andThen(findOne(scope, record, key), (page) => page?.rows.length === 0);
   const isWhole = isAbsent(LEFT_OUT_KEY);
-  return startEach(keys.keys(), (at) => {
+  return startEach(positions, (at) => {
     const { key, hash } = keys[at]!;
     const isRecent = recentKeys!.mayHave(hash);
     const isFree = andThen(isWhole, (whole) => whole && !isRecent && isAbsent(key));

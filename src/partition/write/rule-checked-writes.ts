@@ -98,11 +98,12 @@ export class RuleCheckedWrites {
     answer: Answerer<Request, Result>,
     check: (() => Promise<void>) | undefined,
   ): void {
+    const sinceMs = this.#keys && this.#copy.clock.monotonicMs();
     this.#runs.takeTurn(entry.customerId, async () => {
       try {
         await this.#runs.whenAnswered(entry.customerId);
         if (check !== undefined) await check();
-        call.resolve(await this.#store(entry, call, answer));
+        call.resolve(await this.#store(entry, call, answer, sinceMs));
       } catch (thrown) {
         call.reject(isConstraintError(thrown) ? this.#shownTo(call.context.principal, thrown) : thrown);
       }
@@ -191,6 +192,7 @@ export class RuleCheckedWrites {
     entry: AppendEntry,
     call: WriteCall<Request, Result>,
     answer: Answerer<Request, Result>,
+    sinceMs: number | undefined,
   ): Promise<Result> {
     const copy = this.#copy;
     const address = customerAddress('', entry.customerId, call.hash);
@@ -209,7 +211,7 @@ export class RuleCheckedWrites {
       try {
         const offer = (checked: AppendEntry) => this.#runs.addInTurn(checked, call, answer);
         if (decided.changes.length === 0) return await offer(decided.entry);
-        return await this.#keys!.store(decided, { context: call.context, tenure, decide, offer });
+        return await this.#keys!.store(decided, { context: call.context, sinceMs, tenure, decide, offer });
       } catch (thrown) {
         // If the caller's own expectation has failed, the next attempt reports that.
         if (thrown !== OVERTAKEN && RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;

@@ -7,11 +7,9 @@ import {
   type KeyHolder,
 } from '../../codec/key-query.js';
 import { RingfoldError } from '../../core/errors.js';
-import { byVersion } from '../../core/model/unique-keys.js';
-import type { Index } from '../../core/model/view-types.js';
 import { andThen } from '../../lib/async/reply.js';
 import { startEach } from '../../lib/async/start-each.js';
-import type { NewKeys } from '../../partition/unique/key-checks.js';
+import type { KeyEnvironment, NewKeys, VersionKey } from '../../partition/unique/key-checks.js';
 import { findHolders } from '../../partition/unique/key-holders.js';
 import { keyHashOf } from '../../partition/unique/recent-keys.js';
 import { within } from '../../ports/clock.js';
@@ -23,13 +21,15 @@ const RUN_KEYS_MAX = 1024;
 /** A run that takes longer fails, and its writes ask again. */
 const RUN_MS_MAX = 2000;
 
-export type HolderSearchesOptions = Omit<ViewOwnersOptions, 'admission'>;
+export type HolderSearchesOptions = Omit<ViewOwnersOptions, 'admission'> &
+  Pick<KeyEnvironment, 'uniqueIndexes'>;
 
-/** By key: the customers who have it or have reserved it. It may have the keys of other searches too. */
+/** By `nameOf` each key: the customers who have it or have reserved it. It may have the keys of other searches too. */
 export type Holders = ReadonlyMap<string, readonly KeyHolder[]>;
 
 interface Run {
-  readonly keys: Set<string>;
+  /** By `nameOf`. */
+  readonly keys: Map<string, VersionKey>;
   readonly answer: PromiseWithResolvers<Holders>;
 }
 
@@ -40,8 +40,6 @@ interface Run {
 export class HolderSearches {
   readonly #options: HolderSearchesOptions;
   readonly #reserverOf: (index: string, key: Uint8Array) => string | undefined;
-  /** By name. A model whose index is not unique yet answers from the newest version. */
-  readonly #versions = new Map<string, Index[]>();
   /** The runs that are not sent yet. A queue exists for as long as it is being drained. */
   readonly #queues = new Map<string, Run[]>();
 
@@ -52,10 +50,6 @@ export class HolderSearches {
   ) {
     this.#options = options;
     this.#reserverOf = reserverOf;
-    for (const [name, all] of Map.groupBy(options.model.indexes.toSorted(byVersion), ({ name }) => name)) {
-      const unique = all.filter(({ isUnique }) => isUnique);
-      this.#versions.set(name, unique.length > 0 ? unique : all.slice(-1));
-    }
     options.engine.peers.handle(METHOD, (request) =>
       andThen(this.#answer(decodeHoldersQuery(request)), encodeHolders),
     );
@@ -70,9 +64,9 @@ export class HolderSearches {
       return runs;
     });
     if ((queue.at(-1)?.keys.size ?? RUN_KEYS_MAX) >= RUN_KEYS_MAX)
-      queue.push({ keys: new Set(), answer: Promise.withResolvers() });
+      queue.push({ keys: new Map(), answer: Promise.withResolvers() });
     const run = queue.at(-1)!;
-    for (const key of keys) run.keys.add(key);
+    for (const key of keys) run.keys.set(nameOf(key), key);
     return run.answer.promise;
   }
 
@@ -84,36 +78,30 @@ export class HolderSearches {
         ? undefined
         : new Promise<void>((resolve) => clock.defer(resolve)));
       const { keys, answer } = queue.shift()!;
-      await this.#askAll(index, [...keys], isRepair).then(answer.resolve, answer.reject);
+      await this.#askAll(index, [...keys.values()], isRepair).then(answer.resolve, answer.reject);
     } while (queue.length > 0);
     this.#queues.delete(`${index} ${isRepair}`);
   }
 
-  async #askAll(index: string, texts: readonly string[], isRepair: boolean): Promise<Holders> {
-    const { clock, engine } = this.#options;
+  async #askAll(index: string, wanted: readonly VersionKey[], isRepair: boolean): Promise<Holders> {
+    const { clock, engine, uniqueIndexes } = this.#options;
     const { ownership } = engine;
     const { ranges, inOrder } = ownership.map;
-    const keys = texts.map((text) => Buffer.from(text, 'latin1'));
+    const versions = uniqueIndexes.filter(({ name }) => name === index).map(({ version }) => version);
+    const keys = wanted.map(({ version, key }) => ({ version, key: Buffer.from(key, 'latin1') }));
     const owners = Map.groupBy(inOrder, (number) => ownership.ownerOf(number));
     if (owners.has(undefined)) throw noAnswer();
     const holders: KeyHolder[] = [];
     const asked = startEach(owners, ([nodeId, partitions]) => {
       const rangeEnds = partitions.map((number) => ranges[number]!.end);
       return andThen(
-        this.#ask(nodeId!, { partitions, rangeEnds, index, keys, isRepair }),
+        this.#ask(nodeId!, { partitions, rangeEnds, index, versions, keys, isRepair }),
         (some) => void holders.push(...some),
       );
     });
-    if (
-      asked !== undefined &&
-      !(await within(
-        clock,
-        RUN_MS_MAX,
-        asked.then(() => true),
-      ))
-    )
-      throw noAnswer();
-    return Map.groupBy(holders, ({ at }) => texts[at]!);
+    const isAnswered = asked?.then(() => true);
+    if (isAnswered !== undefined && !(await within(clock, RUN_MS_MAX, isAnswered))) throw noAnswer();
+    return Map.groupBy(holders, ({ at }) => nameOf(wanted[at]!));
   }
 
   #ask(nodeId: string, query: HoldersQuery): KeyHolder[] | Promise<KeyHolder[]> {
@@ -128,26 +116,22 @@ export class HolderSearches {
       .then(decodeHolders);
   }
 
-  #answer({
-    partitions,
-    rangeEnds,
-    index,
-    keys,
-    isRepair,
-  }: HoldersQuery): KeyHolder[] | Promise<KeyHolder[]> {
-    const versions = this.#versions.get(index);
-    if (versions === undefined)
-      throw new RingfoldError('MODEL_OUTDATED', `the model has no index '${index}'`);
+  #answer(query: HoldersQuery): KeyHolder[] | Promise<KeyHolder[]> {
+    const { partitions, rangeEnds, index, keys, isRepair } = query;
+    const all = this.#options.model.indexes.filter(({ name }) => name === index);
+    const versions = query.versions.flatMap((asked) => all.find(({ version }) => version === asked) ?? []);
+    if (versions.length === 0)
+      throw new RingfoldError('MODEL_OUTDATED', `the model lacks index '${index}' in these versions`);
     const holders: KeyHolder[] = [];
     const readReservations = () => {
-      for (const [at, key] of keys.entries()) {
+      for (const [at, { key }] of keys.entries()) {
         const customerId = this.#reserverOf(index, key);
         if (customerId !== undefined) holders.push({ at, customerId, isReserved: true });
       }
     };
     const search = {
       versions,
-      keys: keys.map((key) => ({ key, hash: keyHashOf(key) })),
+      keys: keys.map(({ version, key }) => ({ version, key, hash: keyHashOf(key) })),
       isRepair,
       onHolder: (at: number, customerId: string) => void holders.push({ at, customerId, isReserved: false }),
     };
@@ -158,6 +142,10 @@ export class HolderSearches {
     );
     return andThen(found, () => holders);
   }
+}
+
+export function nameOf({ version, key }: VersionKey): string {
+  return `${version} ${key}`;
 }
 
 function noAnswer(): RingfoldError {

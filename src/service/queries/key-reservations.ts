@@ -20,7 +20,7 @@ import type { KeyClaim, KeyReserver, NewKeys } from '../../partition/unique/key-
 import { checkStillWanted } from '../../ports/call-checks.js';
 import { type Cancel, type Clock, sleep } from '../../ports/clock.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
-import { HolderSearches, type HolderSearchesOptions } from './holder-searches.js';
+import { HolderSearches, type HolderSearchesOptions, nameOf } from './holder-searches.js';
 
 /** New keys of unique indexes that a node's writes may wait for or hold. Past this limit, a write fails as retryable. */
 const CLAIMED_KEYS_MAX = 16_384;
@@ -37,7 +37,7 @@ const PAUSE_MS_MAX = 64;
 export class KeyReservations implements KeyReserver {
   readonly #clock: Clock;
   readonly #searches: HolderSearches;
-  /** The customer of each reserved key. Writes on one node take a key in turn, so an answer names one at most. */
+  /** The customer of each reserved key, of any version. Writes on one node take a key in turn, so an answer names one at most. */
   readonly #reservers = new ChurningMap<string, string>();
   #claimedKeyCount = 0;
 
@@ -50,7 +50,7 @@ export class KeyReservations implements KeyReserver {
 
   async reserve(claim: KeyClaim): Promise<Cancel> {
     const { customerId, newKeys } = claim;
-    const ids = newKeys.flatMap(({ index, keys }) => keys.map((key) => idOf(index, key)));
+    const ids = newKeys.flatMap(({ index, keys }) => keys.map(({ key }) => idOf(index, key)));
     // A lone write may pass the bound, or it could never be stored.
     if (this.#claimedKeyCount > 0 && this.#claimedKeyCount + ids.length > CLAIMED_KEYS_MAX)
       throw tooManyClaims();
@@ -90,8 +90,11 @@ export class KeyReservations implements KeyReserver {
   }
 
   /** Repeats the attempt until it returns true, also after a temporary failure. */
-  async #repeat({ newKeys, context, check }: KeyClaim, attempt: () => Promise<boolean>): Promise<void> {
-    const startMs = this.#clock.monotonicMs();
+  async #repeat(
+    { newKeys, context, sinceMs, check }: KeyClaim,
+    attempt: () => Promise<boolean>,
+  ): Promise<void> {
+    const startMs = sinceMs ?? this.#clock.monotonicMs();
     const untilMs = startMs + Math.min(WAIT_MS_MAX, (context.deadlineMs - startMs) * DEADLINE_SHARE_MAX);
     for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
       check?.();
@@ -113,11 +116,11 @@ export class KeyReservations implements KeyReserver {
   async #rivalsOf({ customerId, newKeys }: KeyClaim): Promise<string[]> {
     const rivalsIn = async (asked: NewKeys) => {
       const holders = await this.#searches.search(asked).catch((thrown) => failSearch(asked.index, thrown));
-      return asked.keys.flatMap((key) => {
-        const others = holders.get(key)?.filter((one) => one.customerId !== customerId) ?? [];
+      return asked.keys.flatMap((wanted) => {
+        const others = holders.get(nameOf(wanted))?.filter((one) => one.customerId !== customerId) ?? [];
         const holder = others.find(({ isReserved }) => !isReserved);
         if (holder === undefined) return others.map((one) => one.customerId);
-        throw keyTaken(asked.index, decodeKey(Buffer.from(key, 'latin1')).key, holder.customerId);
+        throw keyTaken(asked.index, decodeKey(Buffer.from(wanted.key, 'latin1')).key, holder.customerId);
       });
     };
     return (await Promise.all(newKeys.map(rivalsIn))).flat();
@@ -132,7 +135,8 @@ function idOf(index: string, key: string): string {
 function failSearch(index: string, thrown: unknown): never {
   const error = RingfoldError.from(thrown);
   if (error.code === 'FOLD_FAILED') throw keysUnknown(index, error);
-  if (error.code === 'MODEL_OUTDATED') throw undecided(index, 'a node runs an older model');
+  if (error.code === 'MODEL_OUTDATED')
+    throw undecided(index, 'the model of another node lacks this version of it');
   throw undecided(
     index,
     error.details.isBeingBuilt ? 'the index is being built' : 'a partition does not answer',

@@ -70,6 +70,13 @@ it('while a partition is down, a new key fails as retryable, and other writes go
   await append('coupons', ['c']);
   await append('emails', []);
 
+  // A write without a new key waits for its customer's earlier writes, but these share their time.
+  const startMs = first.clock.monotonicMs();
+  const queued = ['b', 'c', 'd', 'e'].map((email) => outcomeOf(setEmail(first, ada, email)));
+  await append('noted', { length: 1 });
+  expect(first.clock.monotonicMs() - startMs).toBeLessThan(4000);
+  expect(new Set(await Promise.all(queued))).toEqual(new Set(['UNAVAILABLE']));
+
   const hurried = { ...anyCall, deadlineMs: first.clock.monotonicMs() + 500 };
   expect(await outcomeOf(setEmail(first, bob, 'b', hurried))).toBe('UNAVAILABLE');
   expect(first.clock.monotonicMs()).toBeLessThan(hurried.deadlineMs);
@@ -122,6 +129,19 @@ it('a node says so if another one lacks its unique index', async () => {
   await untilAllLead(cluster);
   await expect(setEmail(first, customerAt(cluster, first, 'ada'), 'a')).rejects.toMatchObject({
     code: 'UNAVAILABLE',
-    message: expect.stringContaining('a node runs an older model'),
+    message: expect.stringContaining('another node lacks this version'),
   });
+});
+
+it('a node with a new version is not answered from the old one', async () => {
+  const exact = createModel([account], [emailIndex({ normalize: undefined })]);
+  const settings = { partitions: PARTITIONS, replicationFactor: 1 };
+  await using cluster = await MemoryCluster.start({ nodes: 3, model: exact, settings });
+  const [first, second] = cluster.nodes as [MemoryNode, MemoryNode];
+  await untilAllLead(cluster);
+  await cluster.patiently(() => setEmail(second, customerAt(cluster, second, 'ada'), 'Ada'));
+  await cluster.stop(first);
+  await cluster.restart(first, createModel([account], [emailIndex({ version: 2 })]));
+  await untilAllLead(cluster);
+  expect(await outcomeOf(setEmail(first, customerAt(cluster, first, 'bob'), 'Ada'))).toBe('UNAVAILABLE');
 });
