@@ -135,7 +135,7 @@ it('a node says so if another one lacks its unique index', async () => {
 
 it('a node with a new version is not answered from the old one', async () => {
   const exact = createModel([account], [emailIndex({ normalize: undefined })]);
-  const settings = { partitions: PARTITIONS, replicationFactor: 1 };
+  const settings = { partitions: PARTITIONS };
   await using cluster = await MemoryCluster.start({ nodes: 3, model: exact, settings });
   const [first, second] = cluster.nodes as [MemoryNode, MemoryNode];
   await untilAllLead(cluster);
