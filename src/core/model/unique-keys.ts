@@ -71,7 +71,7 @@ export function keyChangesOf(
   const changeOf = (index: Index): KeyChange => {
     if (index.keysOfEvent !== undefined) {
       const keys = textsOf(() => events.flatMap((event, at) => keysOfEvent(index, event, at)));
-      return { index, keys, areNew: stored === undefined };
+      return { index, keys: Array.isArray(keys) ? [...new Set(keys)] : keys, areNew: stored === undefined };
     }
     const before = stored === undefined ? [] : textsOf(() => index.keysOf(stateAfter(0), customerId));
     const after = textsOf(() => index.keysOf(stateAfter(events.length), customerId));

@@ -108,6 +108,8 @@ export class KeyChecks {
   readonly #views: ViewsJob;
   readonly #lookups: Lookups;
   readonly #previousLookups: Pick<Lookups, 'find'> | undefined;
+  /** Stands for the present turn of the event loop, if a write has asked for it. */
+  #turn: object | undefined;
 
   constructor(environment: KeyEnvironment, copy: PartitionCopy, lookups: Lookups, views: ViewsJob) {
     this.#environment = environment;
@@ -203,7 +205,8 @@ export class KeyChecks {
   /** Offers the entry while its new keys are reserved. @throws OVERTAKEN, and as `KeyReserver.reserve` */
   async store<Result>(first: Decision, write: CheckedWrite<Result>): Promise<Result> {
     const copy = this.#copy;
-    const { customerId, stampedAtMs } = first.entry;
+    const { customerId } = first.entry;
+    const turn = this.#presentTurn();
     const { signal } = copy;
     const check = () => {
       if (signal.aborted || copy.log.tenure !== write.tenure) throw OVERTAKEN;
@@ -217,8 +220,8 @@ export class KeyChecks {
       check,
     });
     try {
-      // The entry has waited, so it needs a new time. It keeps the first one only if its keys depend on that.
-      const again = copy.clock.nowMs() === stampedAtMs ? undefined : await write.decide();
+      // An entry that has waited needs a new time. It keeps the first one only if its keys depend on that.
+      const again = turn === this.#turn ? undefined : await write.decide();
       const { entry } = again !== undefined && haveSameKeys(again.changes, first.changes) ? again : first;
       entry.newKeyHashes = newKeys.flatMap(({ keys }) =>
         keys.map(({ key }) => keyHashOf(Buffer.from(key, 'latin1'))),
@@ -228,6 +231,15 @@ export class KeyChecks {
     } finally {
       release();
     }
+  }
+
+  #presentTurn(): object {
+    if (this.#turn !== undefined) return this.#turn;
+    this.#copy.clock.defer(() => {
+      this.#turn = undefined;
+    });
+    this.#turn = {};
+    return this.#turn;
   }
 
   /** @throws FOLD_FAILED if an index would leave the customer out; as `ViewsJob.keysOf` */
@@ -264,12 +276,16 @@ export class KeyChecks {
 }
 
 /** @throws FOLD_FAILED if the index has the customer, and would leave it out */
-function addedKeys(customerId: string, { index, keys }: KeyChange, stored: readonly string[]): string[] {
+function addedKeys(
+  customerId: string,
+  { index, keys }: KeyChange,
+  stored: readonly string[],
+): readonly string[] {
   if (keys instanceof RingfoldError) {
     if (index.keysOfEvent === undefined && stored.includes(LEFT_OUT)) return [];
     throw keysUnknown(index.name, keys);
   }
-  const added = [...new Set(keys).difference(new Set(stored))];
+  const added = stored.length === 0 ? keys : [...new Set(keys).difference(new Set(stored))];
   const count = added.length + (index.keysOfEvent === undefined ? 0 : stored.length);
   if (added.length > 0 && count > LIMITS.eventKeysPerCustomerMax)
     throw keysUnknown(index.name, tooManyKeys(customerId));

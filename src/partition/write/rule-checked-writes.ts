@@ -310,10 +310,10 @@ export class RuleCheckedWrites {
         else guards.push({ aggregateType: type, expected });
       }
       const { storedState } = this.#stored(aggregateType, states);
-      const newEvents = this.#newEvents(entry, stream, address, customer);
+      const newEvents = this.#newEvents(entry, stream, address, customer, states);
       const readStreams = rules?.readTypes.map((type) => {
         const earlier = entry.streams.slice(0, at).find((one) => one.aggregateType === type);
-        const earlierEvents = earlier ? this.#newEvents(entry, earlier, address, customer) : [];
+        const earlierEvents = earlier ? this.#newEvents(entry, earlier, address, customer, states) : [];
         return { ...this.#stored(type, states), earlierEvents };
       });
       rules?.check(storedState, newEvents, readStreams!);
@@ -339,9 +339,11 @@ export class RuleCheckedWrites {
     stream: StreamAppend,
     address: CustomerAddress,
     customer: CustomerRecord | undefined,
+    states: States,
   ): NewEvent[] {
-    const isBeginning = headOf(customer, stream.aggregateType) === undefined;
-    const tombstone = isBeginning ? this.#copy.customers.tombstone(address) : undefined;
+    const read = states.get(stream.aggregateType)!;
+    const wasRemoved = read instanceof RingfoldError || read.status === 'removed';
+    const tombstone = wasRemoved ? this.#copy.customers.tombstone(address) : undefined;
     return eventsOf(entry, newCommit(entry, stream, 0, NO_BYTES, customer, tombstone));
   }
 

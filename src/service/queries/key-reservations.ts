@@ -16,7 +16,7 @@ import { keysUnknown, keyTaken } from '../../core/model/key-errors.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
-import type { KeyClaim, KeyReserver, NewKeys } from '../../partition/unique/key-checks.js';
+import type { KeyClaim, KeyReserver } from '../../partition/unique/key-checks.js';
 import { checkStillWanted } from '../../ports/call-checks.js';
 import { type Cancel, type Clock, sleep } from '../../ports/clock.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
@@ -114,16 +114,20 @@ export class KeyReservations implements KeyReserver {
 
   /** The other customers who have reserved one of the keys. @throws KEY_TAKEN, FOLD_FAILED, UNAVAILABLE */
   async #rivalsOf({ customerId, newKeys }: KeyClaim): Promise<string[]> {
-    const rivalsIn = async (asked: NewKeys) => {
-      const holders = await this.#searches.search(asked).catch((thrown) => failSearch(asked.index, thrown));
-      return asked.keys.flatMap((wanted) => {
-        const others = holders.get(nameOf(wanted))?.filter((one) => one.customerId !== customerId) ?? [];
+    const answers = await Promise.allSettled(newKeys.map((asked) => this.#searches.search(asked)));
+    const rivals: string[] = [];
+    for (const [at, { index, keys }] of newKeys.entries()) {
+      const answer = answers[at]!;
+      if (answer.status === 'rejected') throw searchFailure(index, answer.reason);
+      for (const wanted of keys) {
+        const others = answer.value.get(nameOf(wanted))?.filter((one) => one.customerId !== customerId) ?? [];
         const holder = others.find(({ isReserved }) => !isReserved);
-        if (holder === undefined) return others.map((one) => one.customerId);
-        throw keyTaken(asked.index, decodeKey(Buffer.from(wanted.key, 'latin1')).key, holder.customerId);
-      });
-    };
-    return (await Promise.all(newKeys.map(rivalsIn))).flat();
+        if (holder !== undefined)
+          throw keyTaken(index, decodeKey(Buffer.from(wanted.key, 'latin1')).key, holder.customerId);
+        for (const other of others) rivals.push(other.customerId);
+      }
+    }
+    return rivals;
   }
 }
 
@@ -132,12 +136,12 @@ function idOf(index: string, key: string): string {
 }
 
 /** Another partition's error would mislead the caller: it may name another owner, or a write of unknown outcome. */
-function failSearch(index: string, thrown: unknown): never {
+function searchFailure(index: string, thrown: unknown): RingfoldError {
   const error = RingfoldError.from(thrown);
-  if (error.code === 'FOLD_FAILED') throw keysUnknown(index, error);
+  if (error.code === 'FOLD_FAILED') return keysUnknown(index, error);
   if (error.code === 'MODEL_OUTDATED')
-    throw undecided(index, 'the model of another node lacks this version of it');
-  throw undecided(
+    return undecided(index, 'the model of another node lacks this version of it');
+  return undecided(
     index,
     error.details.isBeingBuilt ? 'the index is being built' : 'a partition does not answer',
   );
