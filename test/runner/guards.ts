@@ -43,6 +43,10 @@ export const GUARANTEES: Guards = {
     ['tools/import/lost-answers', 'counts orders, refunds and corrections'],
     SIMULATION,
   ],
+  'A unique index gives a key to one customer': [
+    ['sim/keys/keys', 'no two customers ever have one key'],
+    ['contract/unique-keys', 'gives a key to one of a thousand callers'],
+  ],
   'An order counts once': [
     ['features/reports/law', 'every reader gives the sums'],
     ['features/reports/law-under-faults', 'each statement counts wholly or not at all'],

@@ -25,9 +25,8 @@ export interface HolderSearch {
 }
 
 /**
- * Reports the customers of a partition that have these keys, each in its version of the index, unless that version cannot answer.
- * It covers
- * every entry that the log has answered before the call. Synchronous if nothing has to be waited for.
+ * Reports the customers of a partition that have these keys, each in its version of the index. It skips a version that
+ * cannot answer, and covers every entry that the log has answered before the call. Synchronous if nothing has to be waited for.
  * @throws as `ViewsJob.read`, if no version can answer
  */
 export function findHolders(partition: Partition, search: HolderSearch): void | Promise<void> {
