@@ -4,7 +4,6 @@
  *
  * An error names the key and its holder, because an account that may restore may also export everything.
  */
-import { z } from 'zod';
 import type { CallContext, KeyCheck } from '../../core/customer-store.js';
 import { invalidArgument, RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -63,7 +62,8 @@ export async function checkRestoredKeys(
 
 function parsed(continuation: string): [unknown, string[]] {
   try {
-    return z.tuple([z.unknown(), z.array(z.string())]).parse(JSON.parse(continuation));
+    const [state, names] = JSON.parse(continuation);
+    return [state, names.map(String)];
   } catch {
     throw invalidArgument("the continuation is not from the answer to the stream's previous check");
   }
