@@ -9,6 +9,7 @@ import {
   defineAggregate,
   defineIndex,
   type Model,
+  sanitize,
   z,
 } from '../../src/core/model/index.js';
 import { withPreviousModel } from '../../src/core/model/rollout.js';
@@ -232,6 +233,35 @@ describe('a unique index', () => {
       const takeDefault = (id: string) => put(id, ['set', { key: 'default' }]);
       expect([await takeDefault('ada'), await takeDefault('ada')]).toEqual(['stored', 'stored']);
       expect([await put('bob', ['seen', null]), await takeDefault('bob')]).toEqual(['stored', 'KEY_TAKEN']);
+    });
+
+    it('checks the key that the stages have made', async () => {
+      const shortening = sanitize({
+        name: 'short',
+        of: cell,
+        mask: { 'data.key': (key: string) => key.slice(-2) },
+      });
+      await open(createModel([cell], [byKey], [shortening]));
+      const keys = { ada: 'one-17', bob: 'two-17', eve: 'one-18' };
+      const codes = [];
+      for (const [id, key] of Object.entries(keys)) codes.push(await put(id, ['set', { key }]));
+      expect(codes).toEqual(['stored', 'KEY_TAKEN', 'stored']);
+    });
+
+    it('checks the keys that only imported events give', async () => {
+      const byImport = defineIndex({
+        ...common,
+        eventKeys: (event) => (Object(event).isImported ? ['k'] : []),
+      });
+      await open(createModel([cell], [byImport]));
+      const load = (id: string) =>
+        codeOf(
+          node.store.append(
+            anAppend(id, [anEvent('seen', null)], { aggregateType: 'cell', isImported: true }),
+            anyCall,
+          ),
+        );
+      expect([await load('ada'), await load('bob')]).toEqual(['stored', 'KEY_TAKEN']);
     });
 
     it('refuses a state that is too large in the middle of an append, if its events read it', async () => {

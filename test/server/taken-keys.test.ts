@@ -35,6 +35,18 @@ it('HTTP answers with 409, and only a caller who may search learns the key and i
   expect(hidden.text).not.toContain('ana');
 });
 
+it('a masked account learns the key and its holder only with a grant for the index', async () => {
+  const rights = { append: ['customer'], read: ['customer'], masked: true };
+  const errorOf = async (name: string, indexes: string[]) => {
+    const client = guarded.clientWith(await guarded.grant(name, { ...rights, indexes }));
+    return await client.append('bob', TAKEN).catch((thrown) => thrown);
+  };
+  const hidden = await errorOf('masked', []);
+  expect(hidden).toMatchObject({ code: 'KEY_TAKEN', details: { index: 'login' } });
+  expect(JSON.stringify(hidden)).not.toContain('ana');
+  expect(await errorOf('searcher', ['login'])).toMatchObject({ code: 'KEY_TAKEN', details });
+});
+
 it('a check names its new keys only to a caller who may search', async () => {
   const items = [{ customerId: 'cy', events: emailChanged('cy@example.com') }];
   const newKeys = [{ index: 'login', key: '"cy@example.com"' }];

@@ -8,6 +8,8 @@ import { type RuledEvent, ruleError } from './rule-errors.js';
 /** An event that a request would add to a stream. */
 export interface NewEvent {
   readonly type: string;
+  /** Indexes get this, but folds and rules do not. */
+  readonly isImported?: boolean | undefined;
   /** Returns a new copy each time, because a rule gets a frozen event and a fold does not. */
   read(): FoldedEvent;
 }

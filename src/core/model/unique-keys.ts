@@ -66,7 +66,11 @@ export function keyChangesOf(
   };
   const keysOfEvent = (index: Index, event: NewEvent, at: number) =>
     index.eventTypes.size === 0 || index.eventTypes.has(event.type)
-      ? index.keysOfEvent!(projectedEvent(aggregate, event.read(), () => stateAfter(at + 1)))
+      ? index.keysOfEvent!(
+          projectedEvent(aggregate, { ...event.read(), isImported: event.isImported }, () =>
+            stateAfter(at + 1),
+          ),
+        )
       : [];
   const changeOf = (index: Index): KeyChange => {
     if (index.keysOfEvent !== undefined) {

@@ -20,7 +20,7 @@ const RETRY_MS_MAX = 5_000;
 /** Attempts at a write whose rule allows it again by the time that its reason is looked up. */
 const OVERTAKEN_ATTEMPTS_MAX = 3;
 
-/** Besides a constraint's errors, those that another attempt would get as well. All others are a node's fault. */
+/** Another attempt would get these errors again, as it would a constraint's. Any other error is a node's fault. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   ...(['INVALID_ARGUMENT', 'REQUEST_TOO_LARGE', 'UNKNOWN_AGGREGATE', 'UNKNOWN_EVENT'] as const),
   ...(['INVALID_EVENT', 'REVISION_CONFLICT', 'STAGE_FAILED'] as const),

@@ -5,17 +5,16 @@
  * An error names the key and its holder, because an account that may restore may also export everything.
  */
 import type { CallContext, KeyCheck } from '../../core/customer-store.js';
-import { invalidArgument, RingfoldError } from '../../core/errors.js';
+import { invalidArgument } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { withoutAmount } from '../../core/model/index-keys.js';
-import { keysUnknown } from '../../core/model/key-errors.js';
 import { isOutgoing } from '../../core/model/rollout.js';
 import { keyChangesOf } from '../../core/model/unique-keys.js';
 import { newestState } from '../../core/model/upgrade-state.js';
 import type { Index } from '../../core/model/view-types.js';
 import { latin1Text, parseJsonBytes } from '../../lib/binary/bytes.js';
-import type { KeyEnvironment } from '../unique/key-checks.js';
+import { addedKeys, type KeyEnvironment } from '../unique/key-checks.js';
 import { takes } from '../views/derive-step.js';
 import type { ViewsJob } from '../views/views-job.js';
 
@@ -40,12 +39,16 @@ export async function checkRestoredKeys(
   const due = indexes.filter(
     ({ keysOfEvent, name }) => keysOfEvent || (events.length === 0 && touched.includes(name)),
   );
-  const newEvents = events.map((event) => ({ type: event.type, read: () => foldedEvent(event) }));
+  const newEvents = events.map((event) => ({
+    type: event.type,
+    isImported: event.isImported,
+    read: () => foldedEvent(event),
+  }));
   const start = { aggregate: { ...aggregate, initial }, stored: undefined };
-  for (const { index, keys } of keyChangesOf(due, customerId, start, newEvents)) {
-    if (keys instanceof RingfoldError) throw keysUnknown(index.name, keys);
+  for (const change of keyChangesOf(due, customerId, start, newEvents)) {
+    const { index } = change;
     const own = (await views.keysOf(index, customerId, false))?.map((key) => latin1Text(withoutAmount(key)));
-    const lacking = [...new Set(keys).difference(new Set(own))].map((key) => ({
+    const lacking = addedKeys(customerId, change, own ?? []).map((key) => ({
       version: index.version,
       key,
     }));

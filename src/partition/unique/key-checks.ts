@@ -276,7 +276,7 @@ export class KeyChecks {
 }
 
 /** @throws FOLD_FAILED if the index has the customer, and would leave it out */
-function addedKeys(
+export function addedKeys(
   customerId: string,
   { index, keys }: KeyChange,
   stored: readonly string[],

@@ -384,6 +384,7 @@ function seesKey(caller: Caller, { code, details }: RingfoldError, model: Model)
 function eventsOf({ customerId }: AppendEntry, { firstRevision, commit }: NewCommit): NewEvent[] {
   return commit.events.map((event, at) => ({
     type: event.type,
+    isImported: commit.isImported,
     read: () => ({
       type: event.type,
       version: event.version,
