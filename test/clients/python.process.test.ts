@@ -1,4 +1,3 @@
-import { execFile, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,23 +5,19 @@ import { status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, customer, defineProjection } from '../../src/client/index.js';
 import { PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
-import type { StartNodeOptions } from '../../src/embedded.js';
 import { meter } from '../contract/meter-node.js';
 import { backUp } from '../support/back-up-and-restore.js';
 import { nodeWithFailedSegment } from '../support/failed-segment.js';
 import { grpcTap } from '../support/grpc-tap.js';
 import { LocalCluster } from '../support/local-cluster.js';
-import { reportNotInstalled } from '../support/not-tested.js';
 import { onNodeOpened } from '../support/opened-nodes.js';
 import { FAR_HOST, simulateOtherMachine } from '../support/other-machine.js';
-import { startRealNode } from '../support/real-node.js';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { login } from '../support/unique-index.js';
+import { FROM_SOURCE, lacks, NEWEST_PYTHON, node, PACKAGE, PYTHON, run, runTests } from './python.js';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const PACKAGE = join(ROOT, 'clients', 'python');
-const PYTHON = process.env.PYTHON ?? '/usr/bin/python3';
 
 const tagCount = defineProjection({
   name: 'tag-count',
@@ -34,42 +29,23 @@ const tagCount = defineProjection({
   merge: (a, b) => a + b,
 });
 
-function lacks(...modules: string[]): boolean {
-  const program =
-    'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))';
-  if (spawnSync(PYTHON, ['-c', program, ...modules]).status === 0) return false;
-  reportNotInstalled(`${modules.join(', ')} for ${PYTHON} (see clients/python/README.md)`);
-  return true;
-}
-
-/** Resolves with all that was printed. */
-function run(python: string, args: string[], variables: Record<string, string> = {}): Promise<string> {
-  const env = { ...process.env, PYTHONDONTWRITEBYTECODE: '1', ...variables };
-  return new Promise((resolve, reject) => {
-    execFile(python, args, { cwd: PACKAGE, env, timeout: 200_000 }, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout + stderr);
-      else reject(new Error(`${error.message}\n${stdout}`));
-    });
-  });
-}
-
-async function node(options?: StartNodeOptions) {
-  const started = await startRealNode({ partitions: 4, ...options });
-  onTestFinished(() => started.stop());
-  return started;
-}
-
 describe('the source of the Python client', () => {
-  it.skipIf(lacks('flake8'))('passes the linter', async () => {
+  it.skipIf(lacks(PYTHON, 'flake8'))('passes the linter', async () => {
     expect(await run(PYTHON, ['-m', 'flake8', '--jobs=1'])).toBe('');
   });
 
-  it.skipIf(lacks('mypy'))('passes the type checker', async () => {
-    expect(await run(PYTHON, ['-m', 'mypy', '--cache-dir=/dev/null'])).toContain('Success');
+  it.skipIf(lacks(NEWEST_PYTHON, 'mypy', 'pydantic'))('passes the type checker', async () => {
+    expect(await run(NEWEST_PYTHON, ['-m', 'mypy', '--cache-dir=/dev/null'])).toContain('Success');
+  });
+
+  it.skipIf(lacks(NEWEST_PYTHON, 'google.protobuf', 'pydantic'))('returns states as types', async () => {
+    await runTests(NEWEST_PYTHON, 'decode', { ...FROM_SOURCE, NODE_ADDRESS: (await node()).address });
   });
 });
 
-describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))('the installed wheel', () => {
+const cannotInstall = lacks(PYTHON, 'grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel');
+
+describe.skipIf(cannotInstall)('the installed wheel', () => {
   let directory: string;
   let python: string;
 
@@ -87,11 +63,7 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-  async function passes(name: string, variables?: Record<string, string>): Promise<void> {
-    const output = await run(python, ['-m', 'unittest', `tests/test_${name}.py`], variables);
-    expect(output).toMatch(/^Ran [1-9].*\n\nOK$/m);
-    expect(output).not.toMatch(/never retrieved|never awaited|was destroyed/);
-  }
+  const passes = (name: string, variables?: Record<string, string>) => runTests(python, name, variables);
 
   it('refuses a cluster below the previous level', async () => {
     onNodeOpened(({ engine }) => {

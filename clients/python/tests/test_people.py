@@ -24,7 +24,7 @@ class People(IsolatedAsyncioTestCase):
         self.assertEqual((account.status, account.linked), ("found", [visitor.customer_id]))
 
         person = await self.client.person(email="ana@example.com")
-        assert person is not None
+        assert person is not None and person.state is not None
         self.assertEqual(person, await self.client.person(visitor.customer_id))
         self.assertEqual((person.id, sorted(person.state["tags"])), ("ana", ["vip", "visitor"]))
         self.assertEqual([customer.kind for customer in person.customers], ["account", "anonymous"])

@@ -31,6 +31,7 @@ from ._types import (
     AppendResult,
     Batch,
     Consistency,
+    Decode,
     DeleteValue,
     Event,
     Expected,
@@ -43,6 +44,7 @@ from ._types import (
     PutValue,
     RecordedEvent,
     RemoveResult,
+    State,
     WriteResult,
 )
 from ._values import Values
@@ -50,8 +52,8 @@ from ._values import Values
 PAGE_ITEMS_MAX = 1000
 
 _Item = TypeVar("_Item")
-_Decision = Event | Sequence[Event] | None
-_Decide = Callable[[Any], _Decision | Awaitable[_Decision]]
+Decision = Event | Sequence[Event] | None
+_Decide = Callable[[State | None], Decision | Awaitable[Decision]]
 
 
 def connect(
@@ -131,15 +133,17 @@ class Client:
         customer_id: str,
         *,
         aggregate: str = "customer",
+        decode: Decode[State] | None = None,
         at_revision: int | None = None,
         at_time: datetime | None = None,
         occurred_by: datetime | date | None = None,
         consistency: Consistency | None = None,
         session_token: str | None = None,
         timeout: float | None = None,
-    ) -> Lookup | None:
+    ) -> Lookup[State] | None:
         """Returns the state, now or at an earlier point; None if the stream has no events or was removed.
 
+        `decode` turns the state's JSON into your type, such as `Wallet.from_dict` or `Wallet.model_validate`.
         `at_time` goes by when events were recorded, and `occurred_by` by when they occurred.
         You can give both. A `date` in `occurred_by` includes that whole day, in UTC.
         `consistency` is "linearizable" by default, and "session" if you pass a `session_token`.
@@ -156,7 +160,7 @@ class Client:
             session_token=session_token,
         )
         answer = await self._calls.exchange(customer_id, pb.ExchangeCall(get=request), timeout)
-        return results.lookup(answer.get)
+        return results.lookup(answer.get, decode, customer_id, aggregate)
 
     async def identify(
         self,
@@ -195,18 +199,25 @@ class Client:
         customer_id: str | None = None,
         *,
         aggregate: str = "customer",
+        decode: Decode[State] | None = None,
         include: Include | None = None,
         timeout: float | None = None,
         **identifier: str | None,
-    ) -> Person | None:
-        """Looks a person up by any of its customer ids, or by one identifier. Returns None for nobody."""
+    ) -> Person[State] | None:
+        """Looks a person up by any of its customer ids, or by one identifier. Returns None for nobody.
+
+        `decode` is as for `get`. The states of included aggregates remain JSON.
+        """
         request = people.person_request(customer_id, identifier, aggregate)
         if include is not None:
             whole = people.overview_request(request, include)
             answer = await self._calls.unary("GetPersonOverview", whole, customer_id or None, timeout)
-            return people.overview(pb.GetPersonOverviewResponse.FromString(answer), include)
+            return people.overview(
+                pb.GetPersonOverviewResponse.FromString(answer), include, decode, aggregate
+            )
         call = pb.ExchangeCall(get_person=request)
-        return people.person((await self._calls.exchange(customer_id or None, call, timeout)).get_person)
+        response = (await self._calls.exchange(customer_id or None, call, timeout)).get_person
+        return people.person(response, decode, aggregate)
 
     async def report(
         self,
@@ -255,9 +266,10 @@ class Client:
     async def update(
         self,
         customer_id: str,
-        decide: _Decide,
+        decide: _Decide[State],
         *,
         aggregate: str = "customer",
+        decode: Decode[State] | None = None,
         retries: float = 10,
         timeout: float | None = None,
     ) -> AppendResult | None:
@@ -265,24 +277,30 @@ class Client:
 
         If somebody else appends in between, `decide` runs again, at most `retries` times. With
         `retries=math.inf`, it tries until the timeout. Updates of one stream through this client take turns.
-        Returns None if `decide` returns no events.
+        Returns None if `decide` returns no events. `decode` is as for `get`.
         """
         seconds = self._calls.seconds(timeout)
         deadline = asyncio.timeout(seconds)
         try:
             async with deadline, self._turns.setdefault((customer_id, aggregate), asyncio.Lock()):
-                return await self._update(customer_id, decide, aggregate, retries, seconds)
+                return await self._update(customer_id, decide, aggregate, decode, retries, seconds)
         except TimeoutError:
             if deadline.expired():
                 raise timed_out(seconds) from None
             raise
 
     async def _update(
-        self, customer_id: str, decide: _Decide, aggregate: str, retries: float, timeout: float
+        self,
+        customer_id: str,
+        decide: _Decide[State],
+        aggregate: str,
+        decode: Decode[State] | None,
+        retries: float,
+        timeout: float,
     ) -> AppendResult | None:
         conflicts = 0
         while True:
-            found = await self.get(customer_id, aggregate=aggregate, timeout=timeout)
+            found = await self.get(customer_id, aggregate=aggregate, decode=decode, timeout=timeout)
             decision = decide(found.state if found else None)
             events = await decision if isinstance(decision, Awaitable) else decision
             if not events:

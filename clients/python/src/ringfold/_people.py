@@ -1,15 +1,15 @@
 """The messages of `identify` and `person`, and their results."""
 
-import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from typing import Any, Literal
+from typing import Any, Generic, Literal
 
 from . import _messages as pb
 from ._errors import invalid
 from ._orders import PersonOrders, person_orders
-from ._results import known, moment
+from ._results import known, moment, state
+from ._types import Decode, State
 
 _INCLUDED_ORDERS_MAX = 1000
 
@@ -61,13 +61,13 @@ class Identified:
 
 
 @dataclass(frozen=True, slots=True)
-class PersonCustomer:
+class PersonCustomer(Generic[State]):
     """`state` is the customer's own state if the aggregate is not merged, and otherwise None."""
 
     customer_id: str
     kind: _Kind
     identifiers: list[Identifier]
-    state: Any
+    state: State | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +99,7 @@ class PersonAggregate:
 
 
 @dataclass(frozen=True, slots=True)
-class Person:
+class Person(Generic[State]):
     """Linked customers. `id` is that of the oldest known one.
 
     `state` is the fold over all their events; None if there are none, or the aggregate is not merged.
@@ -108,8 +108,8 @@ class Person:
     """
 
     id: str
-    state: Any
-    customers: list[PersonCustomer]
+    state: State | None
+    customers: list[PersonCustomer[State]]
     links: list[Link]
     conflicts: list[str]
     aggregates: dict[str, PersonAggregate] | None = None
@@ -161,25 +161,31 @@ def identified(response: pb.IdentifyResponse) -> Identified:
     )
 
 
-def person(response: pb.GetPersonResponse) -> Person | None:
+def person(response: pb.GetPersonResponse, decode: Decode | None, aggregate: str) -> Person | None:
     if not response.person_id:
         return None
     return Person(
         id=response.person_id,
-        state=_state(response.state),
-        customers=[_customer(customer) for customer in response.customers],
+        state=state(response.state, decode, response.person_id, aggregate),
+        customers=[_customer(customer, decode, aggregate) for customer in response.customers],
         links=[_link(link) for link in response.links],
         conflicts=list(response.conflicts),
     )
 
 
-def overview(response: pb.GetPersonOverviewResponse, include: Include) -> Person | None:
-    found = person(response.person)
+def overview(
+    response: pb.GetPersonOverviewResponse, include: Include, decode: Decode | None, aggregate: str
+) -> Person | None:
+    found = person(response.person, decode, aggregate)
     if found is None:
         return None
     aggregates = {
         one.aggregate_type: PersonAggregate(
-            _state(one.state), {own.customer_id: _state(own.state) for own in one.customers}
+            state(one.state, None, found.id, one.aggregate_type),
+            {
+                own.customer_id: state(own.state, None, own.customer_id, one.aggregate_type)
+                for own in one.customers
+            },
         )
         for one in response.aggregates
     }
@@ -193,12 +199,12 @@ def overview(response: pb.GetPersonOverviewResponse, include: Include) -> Person
     )
 
 
-def _customer(message: pb.PersonCustomer) -> PersonCustomer:
+def _customer(message: pb.PersonCustomer, decode: Decode | None, aggregate: str) -> PersonCustomer:
     return PersonCustomer(
         customer_id=message.customer_id,
         kind=known(_KINDS, message.kind, "kind of customer"),
         identifiers=[Identifier(one.kind, one.value) for one in message.identifiers],
-        state=_state(message.state),
+        state=state(message.state, decode, message.customer_id, aggregate),
     )
 
 
@@ -210,7 +216,3 @@ def _link(message: pb.PersonLink) -> Link:
         by=message.by or None,
         evidence=message.evidence or None,
     )
-
-
-def _state(encoded: bytes) -> Any:
-    return json.loads(encoded) if encoded else None

@@ -3,13 +3,23 @@
 import json
 from collections.abc import Mapping
 from datetime import UTC, datetime
-from typing import TypeVar
+from typing import Any, TypeVar
 from uuid import UUID
 
 from . import _messages as pb
 from ._errors import RingfoldError, invalid
 from ._requests import EPOCH, MILLISECOND
-from ._types import AppendResult, Batch, Lookup, RecordedEvent, Removal, ReportWarning, Value, WriteResult
+from ._types import (
+    AppendResult,
+    Batch,
+    Decode,
+    Lookup,
+    RecordedEvent,
+    Removal,
+    ReportWarning,
+    Value,
+    WriteResult,
+)
 
 _Name = TypeVar("_Name")
 
@@ -54,11 +64,32 @@ def written(response: pb.WriteResponse, has_given_id: bool) -> WriteResult:
     return WriteResult(appends, response.value_version, response.session_token, repeated)
 
 
-def lookup(response: pb.GetResponse) -> Lookup | None:
+def state(encoded: bytes, decode: Decode | None, customer_id: str, aggregate: str) -> Any:
+    """Returns None if the node has sent no state."""
+    if not encoded:
+        return None
+    parsed = json.loads(encoded)
+    if decode is None:
+        return parsed
+    try:
+        return decode(parsed)
+    except Exception as error:
+        # The cause's own text stays out of the message, because it may quote the customer's data.
+        raise invalid(
+            f"the state of customer {customer_id!r} in aggregate {aggregate!r} does not fit "
+            f"{getattr(decode, '__qualname__', 'decode')}: the {type(error).__name__} that caused this error "
+            "shows where. Check that the type is this aggregate's, and generate it again from "
+            "`ringfold schema`"
+        ) from error
+
+
+def lookup(
+    response: pb.GetResponse, decode: Decode | None, customer_id: str, aggregate: str
+) -> Lookup | None:
     if response.status != pb.GetResponse.STATUS_FOUND:
         return None
     return Lookup(
-        state=json.loads(response.state),
+        state=state(response.state, decode, customer_id, aggregate),
         revision=response.revision,
         state_version=response.state_version,
         recorded_at=moment(response.recorded_at_ms),

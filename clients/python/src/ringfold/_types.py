@@ -1,11 +1,20 @@
 """What calls take and return. `Any` stands for JSON, and all times have a time zone."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime, timedelta
-from typing import Any, Literal, TypeAlias
+from typing import TYPE_CHECKING, Any, Generic, Literal, TypeAlias, TypeVar
 from uuid import UUID
 
+if TYPE_CHECKING:
+    import typing_extensions
+
+    State = typing_extensions.TypeVar("State", default=Any)
+else:
+    # Before Python 3.13, only type checkers know `default`.
+    State = TypeVar("State")
+
+Decode: TypeAlias = Callable[[Any], State]
 Consistency: TypeAlias = Literal["linearizable", "session", "eventual"]
 Expected: TypeAlias = int | Literal["any", "no_stream", "stream_exists"]
 ExpectedVersion: TypeAlias = int | Literal["any", "absent"]
@@ -68,10 +77,10 @@ class AppendResult:
 
 
 @dataclass(frozen=True, slots=True)
-class Lookup:
-    """The state of an aggregate after the event at `revision`."""
+class Lookup(Generic[State]):
+    """The state of an aggregate after the event at `revision`: JSON, or what `decode` has made of it."""
 
-    state: Any
+    state: State
     revision: int
     state_version: int
     recorded_at: datetime
