@@ -198,12 +198,13 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'report',
     codec: getReadableModelCodec,
     route: 'any_node',
-    right(caller, { withOutline, withNames, withBuilds }) {
+    right(caller, { withOutline, withNames, withBuilds, withSchema }) {
       if (withOutline && !caller.seesAllOf(ALL)) throw caller.lacks("--read '*' --unmasked");
-      // An import or a restore ends with this question, and its account may have no right to read.
+      // An import or a restore ends by asking for builds, and a writer needs the schema. Neither may be able to read.
       const mayLoad = caller.rights.operate || caller.rights.append.length > 0;
-      if (!(withBuilds && mayLoad) || withNames) caller.needAny('read');
+      if (!((withBuilds || withSchema) && mayLoad) || withNames) caller.needAny('read');
     },
+    narrow: (caller, request) => ({ ...request, isMasked: caller.rights.masked }),
     filter: (getAll, access) => async (request, context) => {
       const caller = access.callerOf(context.principal);
       const all = await getAll(request, context);

@@ -71,6 +71,7 @@ const GROUPS: Readonly<Record<string, readonly CommandModule[]>> = {
     [['access'], async () => (await import('./commands/access.js')).addAccessCommand],
     [['write-key'], async () => (await import('./commands/write-key.js')).addWriteKeyCommand],
     [['rehearse'], async () => (await import('./commands/rehearse.js')).addRehearseCommand],
+    [['schema'], async () => (await import('./commands/schema.js')).addSchemaCommand],
     [['upgrade'], async () => (await import('./commands/upgrade.js')).addUpgradeCommand],
     [['drain', 'undrain'], async () => (await import('./commands/drain.js')).addDrainCommands],
     [

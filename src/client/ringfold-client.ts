@@ -431,11 +431,18 @@ export class RingfoldClient implements Client {
   }
 
   async readableModel(options: CallOptions & ReadableModelRequest = {}): Promise<ReadableModel> {
-    const bounds = this.boundsOf(options, [...CALL_OPTIONS, 'withOutline', 'withNames', 'withBuilds']);
+    const bounds = this.boundsOf(options, [
+      ...CALL_OPTIONS,
+      'withOutline',
+      'withNames',
+      'withBuilds',
+      'withSchema',
+    ]);
     return askReadableModel(this.nodes, bounds, {
       withOutline: options.withOutline === true,
       withNames: options.withNames === true,
       withBuilds: options.withBuilds === true,
+      withSchema: options.withSchema === true,
     });
   }
 

@@ -2,6 +2,7 @@ import { ALL } from './access/account.js';
 import type { Caller } from './access/caller.js';
 import type { Aggregate, Retain } from './model/aggregate.js';
 import { fingerprintOf } from './model/fingerprint.js';
+import type { ModelSchema } from './model/json-schema.js';
 import type { Model } from './model/model.js';
 import type { RunningModel } from './model/model-outline.js';
 import { isReserved } from './reserved-names.js';
@@ -26,6 +27,8 @@ export interface ReadableModel {
   readonly outline?: RunningModel;
   /** Only with `withNames`. */
   readonly names?: ModelNames;
+  /** Only with `withSchema`, and not from a node of an earlier release. */
+  readonly schema?: ModelSchema | undefined;
   /** Only with `withBuilds`. Its form may change. */
   readonly builds?: ClusterBuilds | undefined;
 }
@@ -35,6 +38,8 @@ export interface ReadableModelRequest {
   readonly withOutline?: boolean | undefined;
   /** Asks for the event types, fields and indexes, as `GET /v1/model` lists them. */
   readonly withNames?: boolean | undefined;
+  /** Asks for what `ringfold schema` prints. The right to append or to operate is enough for this. */
+  readonly withSchema?: boolean | undefined;
   /** Asks what `ringfold import` reports at its end. The right to append or to operate is enough for this. */
   readonly withBuilds?: boolean | undefined;
 }

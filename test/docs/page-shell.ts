@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
+import { NEWEST_PYTHON } from '../clients/python.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { ROOT } from './markdown.js';
 
@@ -47,6 +48,7 @@ export class PageShell {
       HOME: join(sandbox, 'home'),
       TMPDIR: join(sandbox, 'tmp'),
       CLONE: ROOT,
+      NEWEST_PYTHON,
       SANDBOX: sandbox,
       STATE: this.state,
       npm_config_offline: 'true',

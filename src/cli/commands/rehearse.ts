@@ -58,7 +58,8 @@ the first states that differ. Then it says what would happen to segments,
 masks, views and appends, and whether the deployment needs two steps.
 With --json it prints one line for each state, then the totals.
 Exit code 9: some states differ, or another change needs a look.
-Exit code 1: a lookup, a view or a segment would fail, or a mask would be lost.
+Exit code 1: a lookup, a view or a segment would fail, a state would differ from
+its schema, or a mask would be lost.
 
 Fields of "totals":
   states, events, different, failing, seconds   counts, and the duration

@@ -10,7 +10,8 @@ const AGGREGATE = reshaped(
   },
 );
 
-export const getReadableModelCodec = callCodec<ReadableModelRequest, ReadableModel>(
+/** `isMasked` is not sent: the node sets it when it has identified the caller. */
+export const getReadableModelCodec = callCodec<ReadableModelRequest & { isMasked?: boolean }, ReadableModel>(
   plain(v1.GetReadableModelRequest),
   plain(v1.GetReadableModelResponse, {
     masked: (isMasked) => isMasked || undefined,
@@ -20,5 +21,6 @@ export const getReadableModelCodec = callCodec<ReadableModelRequest, ReadableMod
     outline: jsonText<ReadableModel['outline']>(),
     names: jsonText<ReadableModel['names']>(),
     builds: jsonText<ReadableModel['builds']>(),
+    schema: jsonText<ReadableModel['schema']>(),
   }),
 );

@@ -2,8 +2,8 @@ import type { ZodType, z } from 'zod';
 import type { Aggregate, FoldedEvent, ReadAggregates, Retain } from './aggregate.js';
 
 /**
- * What `defineAggregate` takes. `Schemas` is inferred from the events' schemas, `State` from `initial` alone. `Hint`
- * only guides that inference: leave it out.
+ * What `defineAggregate` takes. `Schemas` is inferred from the events' schemas, `State` from `state`, or else from
+ * `initial`. `Hint` only guides that inference: leave it out.
  */
 export interface AggregateDefinition<
   Type extends string,
@@ -22,6 +22,11 @@ export interface AggregateDefinition<
    * calls changed code that `--model` does not load from outside `node_modules`.
    */
   stateVersion: number;
+  /**
+   * The shape of the state, for its TypeScript type and for `ringfold schema`. `given` and `ringfold rehearse` check
+   * states against it; lookups do not.
+   */
+  state?: ZodType<NoInfer<State>>;
   /** The state before the first event, as JSON. */
   initial: State;
   /**
@@ -76,6 +81,10 @@ export interface AggregateDefinition<
 /** A state in the shape of an earlier version of the model. It is `any` so that authors can annotate it. */
 // biome-ignore lint/suspicious/noExplicitAny: as said above
 type UpgradedState = any;
+
+/** The output of the schema `state`. Without one, the type that was inferred from `initial`. */
+export type DeclaredState<Schema extends ZodType, Initial> =
+  unknown extends z.output<NoInfer<Schema>> ? Initial : NoInfer<z.output<Schema>>;
 
 export type NoReads = Record<never, never>;
 

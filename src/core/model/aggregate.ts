@@ -34,6 +34,10 @@ export interface Aggregate {
   readonly upgradeState?: ((state: unknown, fromVersion: number) => unknown) | undefined;
   /** The state before the first event. It is deeply frozen. */
   readonly initial: unknown;
+  /** The shape of its states. Absent if the definition has no `state`. */
+  readonly stateSchema?: ZodType | undefined;
+  /** Says where a state differs from the author's `state`, or returns undefined. Absent if the author gave none. */
+  readonly stateMismatch?: ((state: unknown) => string | undefined) | undefined;
   /** The names of its listed events, for messages and docs. It may accept others as well. */
   readonly eventTypes: readonly string[];
   /** The current version of each listed event. */

@@ -37,6 +37,9 @@ export interface CheckedDefinition {
   readonly retain: Retain | undefined;
   readonly upgradeState: ((state: unknown, fromVersion: number) => unknown) | undefined;
   readonly initial: unknown;
+  readonly stateSchema: z.ZodType | undefined;
+  /** The schema that states are checked against. For an extension, it lets the built-in fields pass. */
+  readonly authorState: z.ZodType | undefined;
   readonly events: Omit<KnownEvents, 'guard'>;
   readonly masks: Masks | undefined;
   readonly reads: ReadAggregates | undefined;
@@ -54,6 +57,7 @@ export function checkDefinition(definition: unknown): CheckedDefinition {
   onlyFields(where, fields, [
     'type',
     'stateVersion',
+    'state',
     'initial',
     'events',
     'snapshotEvery',
@@ -67,8 +71,11 @@ export function checkDefinition(definition: unknown): CheckedDefinition {
     throw invalidModel(where, `merge must be true or absent, but is ${show(fields.merge)}`);
   if (fields.merge && fields.retain !== undefined)
     throw invalidModel(where, 'merge needs all events, and retain drops old ones: leave one of them out');
+  const stateSchema = fields.state === undefined ? undefined : zodSchema(where, fields.state, 'state');
   return {
     type,
+    stateSchema,
+    authorState: stateSchema,
     stateVersion: integer(where, 'stateVersion', fields.stateVersion, VERSION_MAX),
     snapshotEvery: integer(
       where,
@@ -175,12 +182,12 @@ function isEventType(type: string): boolean {
   return bytes >= 1 && bytes <= LIMITS.eventTypeBytesMax && EVENT_NAME.test(type);
 }
 
-function zodSchema(where: string, schema: unknown): KnownEvent['schema'] {
+export function zodSchema(where: string, schema: unknown, field = 'schema'): KnownEvent['schema'] {
   // `_zod` distinguishes zod 4 from zod 3, whose types and issues differ.
   if (typeof schema === 'object' && schema !== null && '_zod' in schema && 'safeParse' in schema) {
     return schema as KnownEvent['schema'];
   }
-  throw invalidModel(where, `schema must be a zod 4 schema, such as z.strictObject({ … })`);
+  throw invalidModel(where, `${field} must be a zod 4 schema, such as z.strictObject({ … })`);
 }
 
 /** Requires an upcaster from every version below the current one, so that stored events stay readable. */

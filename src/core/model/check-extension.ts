@@ -1,13 +1,21 @@
+import type { ZodObject } from 'zod';
 import { similarName } from '../../lib/text/similar-name.js';
 import type { ReadAggregates } from './aggregate.js';
 import { EXTENSION_VERSION_MAX } from './built-in-versions.js';
-import { type CheckedDefinition, checkEventDefinition, foldOf, ruleOf } from './check-definition.js';
+import {
+  type CheckedDefinition,
+  checkEventDefinition,
+  foldOf,
+  ruleOf,
+  zodSchema,
+} from './check-definition.js';
 import { frozenJson, integer, invalidModel, object, onlyFields } from './check-fields.js';
 import type { JsonObject } from './json-value.js';
 import { type KnownEvent, UNLISTED } from './known-events.js';
 import { ANY_FIELD, checkedMasks, type MaskPath, type Masks, masksOf } from './mask.js';
 import { checkMaskedFields } from './mask-fields.js';
 import { checkedReads } from './reads.js';
+import { objectSchemaOf } from './state-schema.js';
 
 /**
  * Field names that an extension may not use. Persons, lists and the console would take such a field for a contact
@@ -19,6 +27,8 @@ const CONTACT_FIELDS = ['name', 'email', 'phone'];
 export interface CheckedExtension {
   readonly stateVersion: number;
   readonly initial: JsonObject;
+  /** The schema of the added fields, if the author gave one. */
+  readonly stateSchema: ZodObject | undefined;
   readonly events: readonly ExtensionEvent[];
   readonly masks: Masks;
   readonly reads: ReadAggregates | undefined;
@@ -34,7 +44,7 @@ type ExtensionEvent = Omit<KnownEvent, 'fold'> & { readonly fold: KnownEvent['fo
 export function checkExtension(builtIn: CheckedDefinition, definition: unknown): CheckedExtension {
   const where = `the extension of '${builtIn.type}'`;
   const fields = object(where, definition);
-  onlyFields(where, fields, ['stateVersion', 'initial', 'mask', 'reads', 'events']);
+  onlyFields(where, fields, ['stateVersion', 'state', 'initial', 'mask', 'reads', 'events']);
   const stateVersion = integer(where, 'stateVersion', fields.stateVersion, EXTENSION_VERSION_MAX);
   const initial = addedFields(where, fields.initial ?? {}, builtIn);
   const definitions = object(`${where}: events`, fields.events);
@@ -44,15 +54,23 @@ export function checkExtension(builtIn: CheckedDefinition, definition: unknown):
   });
   const masks = checkedMasks(where, fields.mask, definitions);
   const state = masksOf({ masks }).state.flatMap((path) => ownPaths(where, path, Object.keys(initial)));
+  const stateSchema = fields.state === undefined ? undefined : addedState(where, fields.state, initial);
   if (masks !== undefined)
     checkMaskedFields(
       where,
       masks,
-      fields.initial,
+      { initial: fields.initial, stateSchema },
       new Map(events.map(({ type, schema }) => [type, schema])),
     );
   const reads = checkedReads(where, builtIn.type, fields.reads);
-  return { stateVersion, initial, events, reads, masks: { state, events: masks?.events ?? new Map() } };
+  return {
+    stateVersion,
+    stateSchema,
+    initial,
+    events,
+    reads,
+    masks: { state, events: masks?.events ?? new Map() },
+  };
 }
 
 function addedFields(where: string, initial: unknown, builtIn: CheckedDefinition): JsonObject {
@@ -67,6 +85,18 @@ function addedFields(where: string, initial: unknown, builtIn: CheckedDefinition
     if (value === undefined) throw invalidModel(where, `initial.${field} is undefined: use null`);
   }
   return frozenJson(where, 'initial', initial) as JsonObject;
+}
+
+function addedState(where: string, state: unknown, initial: JsonObject): ZodObject {
+  const schema = objectSchemaOf(zodSchema(where, state, 'state'));
+  if (schema === undefined)
+    throw invalidModel(where, 'state must be a z.object({ … }) with the fields of initial');
+  const [field] = new Set(Object.keys(schema.shape)).symmetricDifference(new Set(Object.keys(initial)));
+  if (field === undefined) return schema;
+  throw invalidModel(
+    where,
+    `state and initial must have the same fields, but only one of them has '${field}'`,
+  );
 }
 
 function extendedEvent(extension: string, builtIn: KnownEvent, event: unknown): ExtensionEvent {

@@ -1,9 +1,11 @@
+import type { ZodType } from 'zod';
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
 import { jsonPath } from '../../lib/json/json-path.js';
 import type { Aggregate, ReadAggregates, StateCode } from './aggregate.js';
 import type {
   AggregateDefinition,
   AppendableEvent,
+  DeclaredState,
   DefinedAggregate,
   InferDefaultVersion,
   NoReads,
@@ -21,6 +23,7 @@ import { defaultVersionsOf, isNewest, knownEvent, newestShape, rulesOf } from '.
 import type { KeepLiterals } from './literal-inference.js';
 import { checkMaskedFields } from './mask-fields.js';
 import { codeFingerprintOf, codeOfDefinition } from './state-code.js';
+import { stateMismatch } from './state-schema.js';
 
 /**
  * Defines a kind of aggregate: which events it has, and how they fold into its state. The types of states
@@ -38,7 +41,7 @@ import { codeFingerprintOf, codeOfDefinition } from './state-code.js';
  *       },
  *     });
  *
- * Give `initial` a type (`initial: empty as Cart`) if too little can be inferred from its value, as from `[]`.
+ * If too little can be inferred from `initial`, as from `[]`, declare the state as a zod schema in `state`.
  * @throws INVALID_MODEL naming the place in the definition and what is wrong there
  */
 export function defineAggregate<
@@ -47,15 +50,28 @@ export function defineAggregate<
   Schemas extends Record<string, unknown>,
   DefaultVersion = never,
   Reads extends ReadAggregates = NoReads,
+  Schema extends ZodType = ZodType,
 >(
-  definition: AggregateDefinition<Type, State, Schemas, KeepLiterals<State>, Reads> &
-    InferDefaultVersion<DefaultVersion>,
-): DefinedAggregate<Type, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>, DefaultVersion, Reads> {
+  definition: AggregateDefinition<Type, DeclaredState<Schema, State>, Schemas, KeepLiterals<State>, Reads> &
+    InferDefaultVersion<DefaultVersion> & { state?: Schema },
+): DefinedAggregate<
+  Type,
+  DeclaredState<Schema, State>,
+  AppendableEvent<Schemas>,
+  ReadableEvent<Schemas>,
+  DefaultVersion,
+  Reads
+> {
   const checked = checkDefinition(definition);
   if (checked.masks !== undefined) {
     const events = Object.entries<{ schema?: unknown }>(Object(definition.events));
     const schemas = new Map(events.map(([type, { schema }]) => [type, schema]));
-    checkMaskedFields(`aggregate '${checked.type}'`, checked.masks, definition.initial, schemas);
+    checkMaskedFields(
+      `aggregate '${checked.type}'`,
+      checked.masks,
+      { ...checked, initial: definition.initial },
+      schemas,
+    );
   }
   return aggregateOf(checked, new FoldGuard(), codeOfDefinition(checked));
 }
@@ -79,7 +95,7 @@ export function defineReserved<State, Schemas extends Record<string, unknown>>(
 
 export function checkBuiltIn(definition: { readonly stateVersion: number }): CheckedDefinition {
   const stateVersion = BUILT_IN_STATE_VERSIONS_FROM + definition.stateVersion;
-  return checkDefinition({ ...definition, stateVersion });
+  return { ...checkDefinition({ ...definition, stateVersion }), authorState: undefined };
 }
 
 /** @typeParam Defined restores the types that the check has erased */
@@ -88,7 +104,16 @@ export function aggregateOf<Defined extends Aggregate>(
   guard: KnownEvents['guard'],
   code?: StateCode,
 ): Defined {
-  const { stateVersion, snapshotEvery, retain, upgradeState, initial, events: checked } = definition;
+  const {
+    stateVersion,
+    snapshotEvery,
+    retain,
+    upgradeState,
+    initial,
+    stateSchema,
+    authorState,
+    events: checked,
+  } = definition;
   const events = { ...checked, guard };
   const rules = rulesOf(events);
   const defined: Aggregate = {
@@ -104,6 +129,8 @@ export function aggregateOf<Defined extends Aggregate>(
         upgradedState(definition.type, upgradeState, state, fromVersion),
     }),
     initial,
+    stateSchema,
+    ...(authorState && { stateMismatch: (state: unknown) => stateMismatch(authorState, state) }),
     eventTypes: [...events.byType.keys()],
     eventVersions: new Map([...events.byType].map(([type, { version }]) => [type, version])),
     defaultVersions: defaultVersionsOf(events),

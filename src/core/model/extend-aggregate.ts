@@ -10,6 +10,7 @@ import { isPlainObject } from './json.js';
 import { isJsonObject, isSameJson, type JsonObject } from './json-value.js';
 import type { KnownEvent } from './known-events.js';
 import { codeOfExtension } from './state-code.js';
+import { extendedSchemas } from './state-schema.js';
 
 type Extensible<Type extends string, State, Schemas extends Record<string, unknown>> = ExtensibleAggregate<
   Type,
@@ -18,7 +19,7 @@ type Extensible<Type extends string, State, Schemas extends Record<string, unkno
   ReadableEvent<Schemas>
 >;
 
-/** Like `defineBuiltIn`, with `extend`. All events must be listed, and every state must have all fields of `initial`. */
+/** Like `defineBuiltIn`, with `extend`. It needs a `state`. All events must be listed, and every state must have all fields of `initial`. */
 export function defineExtensible<const Type extends string, State, Schemas extends Record<string, unknown>>(
   definition: AggregateDefinition<Type, State, Schemas>,
 ): Extensible<Type, State, Schemas> {
@@ -48,6 +49,7 @@ function combined(builtIn: CheckedDefinition, added: CheckedExtension): CheckedD
     byType.set(event.type, { ...event, fold: fold ? confined(fold, added.initial) : (state) => state });
   return {
     ...builtIn,
+    ...extendedSchemas(builtIn.stateSchema!, added.stateSchema, added.initial),
     stateVersion: extendedStateVersion(builtIn, added.stateVersion),
     initial: Object.freeze({ ...(builtIn.initial as JsonObject), ...added.initial }),
     events: { ...builtIn.events, byType },

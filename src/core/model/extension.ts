@@ -1,7 +1,9 @@
+import type { ZodType } from 'zod';
 import type { ReadAggregates } from './aggregate.js';
 import type {
   Allow,
   AppendableEvent,
+  DeclaredState,
   DefinedAggregate,
   EventDefinition,
   EventOfType,
@@ -45,12 +47,13 @@ export interface ExtensibleAggregate<Type extends string, State, Event, Stored e
     Fields extends object = Record<never, never>,
     DefaultVersion = never,
     Reads extends ReadAggregates = NoReads,
+    Schema extends ZodType = ZodType,
   >(
-    definition: ExtensionDefinition<State, Stored, Fields, Schemas, Reads> &
-      InferDefaultVersion<DefaultVersion>,
+    definition: ExtensionDefinition<State, Stored, DeclaredState<Schema, Fields>, Schemas, Reads> &
+      InferDefaultVersion<DefaultVersion> & { state?: Schema },
   ): DefinedAggregate<
     Type,
-    State & Fields,
+    State & DeclaredState<Schema, Fields>,
     Event | AppendableEvent<Omit<Schemas, Stored['type']>>,
     Stored | ReadableEvent<Omit<Schemas, Stored['type']>>,
     DefaultVersion,
@@ -58,7 +61,7 @@ export interface ExtensibleAggregate<Type extends string, State, Event, Stored e
   >;
 }
 
-/** What `extend` takes. `State` and `Stored` are the built-in state and events. `Fields` is inferred from `initial`. */
+/** What `extend` takes. `State` and `Stored` are the built-in state and events. `Fields` is inferred from `state`, or else from `initial`. */
 export interface ExtensionDefinition<
   State,
   Stored extends TypedData,
@@ -71,6 +74,8 @@ export interface ExtensionDefinition<
    * 1000007002 is your version 7 on built-in version 2.
    */
   stateVersion: number;
+  /** A `z.object` with the fields of `initial`. See `AggregateDefinition.state`. */
+  state?: ZodType<NoInfer<Fields>>;
   /**
    * All of your fields before the first event, as JSON. None may be optional or have a built-in name. That includes
    * `name`, `email` and `phone`. Use `null` for a value that is not known yet. In SQL, the fields are in the table

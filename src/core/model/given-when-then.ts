@@ -5,6 +5,7 @@ import { type ErrorCode, RingfoldError } from '../errors.js';
 import { adoptAggregate } from './adopt-definitions.js';
 import type { Aggregate } from './aggregate.js';
 import type { EventOf, StateOf } from './aggregate-definition.js';
+import { invalidModel } from './check-fields.js';
 import { GuardedDefinitions } from './guard-definitions.js';
 import { NotJsonError, toJson } from './json.js';
 import { fieldOf, isJsonObject } from './json-value.js';
@@ -60,8 +61,8 @@ export interface Outcome<State> {
  *       .when({ type: 'item-added', data: { sku: 'cup', count: 1 } })
  *       .then({ items: 3 });
  *
- * Each event is folded twice, from the state in memory and from its JSON, and the results must be equal. A failing fold,
- * rule or stage fails the test, and so does an invalid `history`. None of these counts as a refusal.
+ * Each event is folded twice, from the state in memory and from its JSON, and the results must be equal and fit
+ * the aggregate's `state`. A failing fold, rule or stage fails the test, and so does an invalid `history`. None of these counts as a refusal.
  *
  * The first event is recorded at 2026-01-01T00:00:00Z, and each further one a second later. The customer id is
  * `customer`. Size limits and the timeouts of stages do not apply. A `when` without an assertion causes an unhandled rejection.
@@ -217,6 +218,12 @@ function stateOf(aggregate: Aggregate, stream: SimulatedStream, eventCount: numb
   for (let revision = 0; revision < eventCount; revision++) {
     inMemory = aggregate.fold(inMemory, stream.read(revision));
     reloaded = throughJson(aggregate.fold(reloaded, stream.read(revision)));
+    const mismatch = aggregate.stateMismatch?.(reloaded);
+    if (mismatch !== undefined)
+      throw invalidModel(
+        `aggregate '${aggregate.type}'`,
+        `after '${stream.read(revision).type}', ${mismatch}`,
+      );
     const differences = differenceLines(inMemory, reloaded, ['first', 'then']);
     if (differences === '') continue;
     throw new RingfoldError(

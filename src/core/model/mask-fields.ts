@@ -28,6 +28,8 @@ const SCALAR_TYPES = [
   'never',
 ];
 
+type StateShape = { readonly initial: unknown; readonly stateSchema?: unknown };
+
 /** What lies directly inside a schema. */
 interface SchemaParts {
   /** Other schemas of the same value, such as a union's options. */
@@ -40,14 +42,14 @@ interface SchemaParts {
 }
 
 /**
- * @param initial as its author gave it, where a field may be undefined
+ * @param state its `initial` as the author gave it, where a field may be undefined
  * @param schemas by event type. An event without a schema accepts any data.
  * @throws INVALID_MODEL
  */
 export function checkMaskedFields(
   where: string,
   masks: Masks,
-  initial: unknown,
+  state: StateShape,
   schemas: ReadonlyMap<string, unknown>,
 ): void {
   for (const [type, paths] of masks.events) {
@@ -58,12 +60,12 @@ export function checkMaskedFields(
       `mask has '${unknown.join('.')}', but the schema has no such field. Give the whole path from the top of the data`,
     );
   }
-  const unknown = masks.state.find((path) => !mayBeInState(path, initial, [...schemas.values()]));
+  const unknown = masks.state.find((path) => !mayBeInState(path, state, [...schemas.values()]));
   if (unknown === undefined) return;
   throw invalidModel(
     where,
     `mask has '${unknown.join('.')}', but the state has no such field. Give the whole path from the top of the ` +
-      'state. If it is right, add the field to initial, or mask its parent',
+      `state. If it is right, add the field to ${state.stateSchema ? 'state' : 'initial'}, or mask its parent`,
   );
 }
 
@@ -72,7 +74,12 @@ export function mayBeInData(path: MaskPath, schema: unknown): boolean {
 }
 
 /** @param schemas those of all the aggregate's events */
-export function mayBeInState(path: MaskPath, initial: unknown, schemas: readonly unknown[]): boolean {
+export function mayBeInState(
+  path: MaskPath,
+  { initial, stateSchema }: StateShape,
+  schemas: readonly unknown[],
+): boolean {
+  if (stateSchema !== undefined) return mayBeInData(path, stateSchema);
   return isInState(initial, path, (name) => hasPath(schemas, [name], 'at_any_depth'));
 }
 

@@ -1,3 +1,4 @@
+import { z } from 'zod';
 import type { Aggregate, FoldedEvent } from '../model/aggregate.js';
 import { hasAuthorCode } from '../model/built-in-versions.js';
 import { ACTIVITY } from '../model/check-event.js';
@@ -12,22 +13,30 @@ import {
   OTHER_PROPERTIES,
 } from '../model/mask-wildcards.js';
 
-/** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
-export interface ActivityState {
-  /** The number of all events, including types that did not fit into `types`. */
-  readonly events: number;
-  readonly firstAtMs: number | null;
-  readonly lastAtMs: number | null;
-  readonly types: Readonly<Record<string, EventTypeActivity>>;
-}
+const eventTypeActivity = z
+  .object({
+    events: z.int(),
+    firstAtMs: z.int(),
+    lastAtMs: z.int(),
+    /** The data of the event that occurred last. Absent if it is too long to keep here. */
+    lastData: z.unknown().optional(),
+  })
+  .readonly();
 
-export interface EventTypeActivity {
-  readonly events: number;
-  readonly firstAtMs: number;
-  readonly lastAtMs: number;
-  /** The data of the event that occurred last. Absent if it is too long to keep here. */
-  readonly lastData?: unknown;
-}
+const activityState = z
+  .object({
+    /** The number of all events, including types that did not fit into `types`. */
+    events: z.int(),
+    firstAtMs: z.int().nullable(),
+    lastAtMs: z.int().nullable(),
+    types: z.record(z.string(), eventTypeActivity).readonly(),
+  })
+  .readonly();
+
+/** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
+export interface ActivityState extends z.output<typeof activityState> {}
+
+export interface EventTypeActivity extends z.output<typeof eventTypeActivity> {}
 
 /** Limits of the state. The events themselves are always stored in full. */
 export const ACTIVITY_STATE_LIMITS = {
@@ -45,6 +54,7 @@ const nothing: ActivityState = { events: 0, firstAtMs: null, lastAtMs: null, typ
 const counts = defineBuiltIn({
   type: ACTIVITY,
   stateVersion: 1,
+  state: activityState as z.ZodType<ActivityState>,
   initial: nothing,
   events: { '*': { fold: counted } },
 });

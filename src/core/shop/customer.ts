@@ -8,12 +8,14 @@
  * - History may be imported late, so an event with an older given time does not replace a newer value.
  * - Money is summed in whole minor units for each currency, and is never converted.
  */
+import type { ZodType } from 'zod';
 import { defineExtensible } from '../model/extend-aggregate.js';
 import { createModel } from '../model/model.js';
 import { customerEvents as data } from './customer-events.js';
 import * as folds from './customer-folds.js';
 import { profileChanged, registered, registrationCorrected, traitsChanged } from './customer-profile.js';
 import { type CustomerState, changed, noCustomer } from './customer-state.js';
+import { customerState } from './customer-state-schema.js';
 import { tagged, untagged } from './customer-tags.js';
 
 /**
@@ -23,7 +25,8 @@ import { tagged, untagged } from './customer-tags.js';
 export const customer = defineExtensible({
   type: 'customer',
   stateVersion: 2,
-  initial: noCustomer as CustomerState,
+  state: customerState as ZodType<CustomerState>,
+  initial: noCustomer,
   // Masked accounts see neither personal details, nor free text that may contain them.
   mask: ['profile.*', 'changedAtMs.traits', 'notes.last.text', 'closed.reason'],
   events: {

@@ -24,7 +24,7 @@ import { isConsoleFile, serveConsole } from './console-files.js';
 import type { HttpEnvironment } from './environment.js';
 import type { HttpRequest, Routes } from './http-request.js';
 import { jsonText } from './json-text.js';
-import { openApiDocument } from './openapi.js';
+import { type Audience, openApiDocument } from './openapi.js';
 import type { Operation } from './operation.js';
 import { operationsOf } from './operations.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
@@ -57,7 +57,6 @@ const TOKEN_IN_QUERY =
 
 /** The routes of one HTTP port. */
 export async function createApp(environment: HttpEnvironment): Promise<Routes> {
-  const { softwareVersion } = environment;
   const app = createFramework(environment);
   const operations = operationsOf(environment);
   for (const operation of Object.values(operations).flat()) {
@@ -68,15 +67,34 @@ export async function createApp(environment: HttpEnvironment): Promise<Routes> {
       handler: handlerOf(operation, environment),
     });
   }
-  let document: string | undefined;
-  app.get('/openapi.json', (_, reply) => {
-    document ??= `${JSON.stringify(openApiDocument(operations, softwareVersion), undefined, 2)}\n`;
-    reply.type(JSON_TYPE).send(document);
-  });
+  serveOpenApi(app, operations, environment);
   serveSessions(app, environment);
   serveConsole(app, environment.consoleDirectory);
   await app.ready();
   return (request) => route(app, request);
+}
+
+/** Anybody may read the routes, but the model's definitions are only for a sender that an operation would admit. */
+function serveOpenApi(
+  app: FastifyInstance,
+  operations: ReturnType<typeof operationsOf>,
+  environment: HttpEnvironment,
+): void {
+  const admit = admitterOf(environment);
+  const audienceOf = (request: FastifyRequest): Audience => {
+    try {
+      return admit(request).caller?.rights.masked ? 'masked' : 'unmasked';
+    } catch {
+      return 'stranger';
+    }
+  };
+  const documents: Partial<Record<Audience, string>> = {};
+  app.get('/openapi.json', (request, reply) => {
+    const audience = audienceOf(request);
+    documents[audience] ??=
+      `${JSON.stringify(openApiDocument(operations, environment, audience), undefined, 2)}\n`;
+    reply.type(JSON_TYPE).send(documents[audience]);
+  });
 }
 
 function createFramework({ logger, limits, origins, control }: HttpEnvironment): FastifyInstance {
@@ -204,14 +222,13 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
   };
 }
 
-/** Returns a function that admits a request's sender, and then reads and checks its parameters and its body. */
-function receiverOf(operation: Operation, environment: HttpEnvironment) {
+/** Returns a function that admits a request's sender, or throws. */
+function admitterOf(environment: HttpEnvironment) {
   const { gate, tls, hosts, sessions } = environment;
   const checkHost = hostCheck(hosts);
-  return async (request: FastifyRequest) => {
-    const { raw, headers, url, params } = request;
-    const http = httpRequestOf(request);
-    const { commonName, isLocal } = http.connection.peer;
+  return (request: FastifyRequest) => {
+    const { headers } = request;
+    const { commonName, isLocal } = httpRequestOf(request).connection.peer;
     const session = sessions && sessionOf(request, sessions.clusterId);
     const credentials = { authorization: headers.authorization, session, commonName, isLocal };
     const principal = gate.admit(credentials);
@@ -222,6 +239,18 @@ function receiverOf(operation: Operation, environment: HttpEnvironment) {
     // Check for DNS rebinding only without TLS and accounts. A page under a foreign host name has no token, and the
     // node has no certificate for that name.
     if (tls === undefined && caller === undefined) checkHost(headers);
+    return { credentials, principal, caller };
+  };
+}
+
+/** Returns a function that admits a request's sender, and then reads and checks its parameters and its body. */
+function receiverOf(operation: Operation, environment: HttpEnvironment) {
+  const { gate } = environment;
+  const admit = admitterOf(environment);
+  return async (request: FastifyRequest) => {
+    const { raw, url, params } = request;
+    const http = httpRequestOf(request);
+    const { credentials, principal, caller } = admit(request);
     const parameters = readParameters(operation, url, params as Record<string, string>);
     if (caller !== undefined) operation.checkRights?.(caller, parameters);
     let body: unknown;

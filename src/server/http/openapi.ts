@@ -1,5 +1,7 @@
 import { z } from 'zod';
+import { modelSchema } from '../../core/model/json-schema.js';
 import { assert } from '../../lib/assert.js';
+import type { HttpEnvironment } from './environment.js';
 import type { Operation } from './operation.js';
 import { PROBLEM_TYPE } from './problem.js';
 import { COMPONENTS, Problem } from './schemas.js';
@@ -7,11 +9,16 @@ import { COMPONENTS, Problem } from './schemas.js';
 const TEXT = { type: 'string' };
 const uri = (id: string) => `#/components/schemas/${id}`;
 
+export type Audience = 'unmasked' | 'masked' | 'stranger';
+
 /** OpenAPI 3.1 for the operations of one port. */
 export function openApiDocument(
   byTag: Readonly<Record<string, readonly Operation[]>>,
-  version: string,
+  { softwareVersion: version, model }: Pick<HttpEnvironment, 'softwareVersion' | 'model'>,
+  audience: Audience,
 ): object {
+  const options = { isMasked: audience === 'masked', prefix: uri('') };
+  const definitions = audience === 'stranger' ? {} : modelSchema(model, options).definitions;
   const paths: Record<string, object> = {};
   for (const [tag, operations] of Object.entries(byTag)) {
     for (const one of operations)
@@ -22,7 +29,8 @@ export function openApiDocument(
     info: {
       title: 'Ringfold',
       version,
-      description: 'An event-sourced datastore for customer records.',
+      description:
+        'An event-sourced datastore for customer records. With access control, the states and events of its model are among the schemas only if the request has a token.',
       license: { name: 'MIT', identifier: 'MIT' },
     },
     servers: [{ url: '/' }],
@@ -30,7 +38,7 @@ export function openApiDocument(
     security: [{ token: [] }, {}],
     paths,
     components: {
-      schemas: componentSchemas(),
+      schemas: { ...componentSchemas(), ...definitions },
       securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
     },
   };

@@ -106,11 +106,11 @@ export class MaskTrials {
   #isGone({ aggregate, event, path, isVisible, filledCount, movedCount }: LostPath): boolean {
     // A rename moves the value everywhere, while an unrelated field matches it only now and then.
     if (isVisible || movedCount > filledCount / 2 || path.every((name) => name === ANY_FIELD)) return false;
-    const { initial, eventTypes, schemaOf } = this.#model.aggregate(aggregate);
+    const { initial, stateSchema, eventTypes, schemaOf } = this.#model.aggregate(aggregate);
     if (event !== undefined) return !mayBeInData(path, schemaOf(event));
     // A field that no customer has yet is not gone, as long as a fold may still write it.
     const schemas = [...eventTypes, UNLISTED].map((type) => schemaOf(type)).filter(Boolean);
-    return filledCount > 0 || !mayBeInState(path, initial, schemas);
+    return filledCount > 0 || !mayBeInState(path, { initial, stateSchema }, schemas);
   }
 }
 

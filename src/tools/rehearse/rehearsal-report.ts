@@ -75,7 +75,8 @@ export function totalsText(tally: RehearsalTally, colours: Colors): string {
     different === 0
       ? failing === 0 && colours.green(`No differences in ${counted(tally.states, 'state')}.`)
       : colours.yellow(`${ofStates(different)} ${different === 1 ? 'differs' : 'differ'}.`),
-    failing > 0 && colours.red(`${ofStates(failing)} cannot be folded with the new model.`),
+    failing > 0 &&
+      colours.red(`${ofStates(failing)} cannot be folded with the new model, or would break its schema.`),
     ...[...tally.gone].map(([aggregate, { states, events }]) =>
       colours.red(
         `The new model lacks aggregate ${aggregate}: ${counted(states, 'state')}, ${counted(events, 'event')}.`,

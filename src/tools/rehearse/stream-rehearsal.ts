@@ -89,14 +89,19 @@ export class StreamRehearsal {
     }
   }
 
-  /** The state that a lookup would return. Undefined if it would fail; `failedEvents` then says why. */
+  /** The state that a lookup would return. Undefined if it would fail or break its schema: see `failedEvents`. */
   result(): { state: unknown } | undefined {
     if (this.failedCount > 0) return undefined;
     this.#trials?.views.addState(this.aggregate, this.customerId, this.#state, this.#eventTypes);
     const text = JSON.stringify(this.#state);
     const sizeBytes = Buffer.byteLength(text);
-    if (sizeBytes <= LIMITS.stateBytesMax) return { state: JSON.parse(text) };
-    this.fail('', `the state has ${sizeBytes} bytes, more than ${LIMITS.stateBytesMax}`);
+    const state = JSON.parse(text);
+    const problem =
+      sizeBytes > LIMITS.stateBytesMax
+        ? `the state has ${sizeBytes} bytes, more than ${LIMITS.stateBytesMax}`
+        : this.aggregate.stateMismatch?.(state);
+    if (problem === undefined) return { state };
+    this.fail('', problem);
     return undefined;
   }
 

@@ -170,7 +170,13 @@ describe('in a model', () => {
 
 describe('from a copy of Ringfold with an earlier built-in customer', () => {
   const events = { registered: { schema, fold } };
-  const earlier = defineExtensible({ type: 'customer', stateVersion: 1, initial: {}, events });
+  const earlier = defineExtensible({
+    type: 'customer',
+    stateVersion: 1,
+    state: z.object({}),
+    initial: {},
+    events,
+  });
   const load = (fields: object) => loadModel([], [{ ...extend(fields, earlier) }]);
 
   it("gets the node's built-in customer, and another state version", async () => {

@@ -37,7 +37,8 @@ class GetReadableModelRequest(_Message):
     with_outline: bool
     with_names: bool
     with_builds: bool
-    def __init__(self, *, with_outline: bool | None = ..., with_names: bool | None = ..., with_builds: bool | None = ...) -> None: ...
+    with_schema: bool
+    def __init__(self, *, with_outline: bool | None = ..., with_names: bool | None = ..., with_builds: bool | None = ..., with_schema: bool | None = ...) -> None: ...
 
 class GetReadableModelResponse(_Message):
     account: str
@@ -48,7 +49,8 @@ class GetReadableModelResponse(_Message):
     builds: str
     other_aggregates: Sequence[str]
     other_code: Sequence[int]
-    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ..., builds: str | None = ..., other_aggregates: Sequence[str] | None = ..., other_code: Sequence[int] | None = ...) -> None: ...
+    schema: str
+    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ..., masked: bool | None = ..., outline: str | None = ..., names: str | None = ..., builds: str | None = ..., other_aggregates: Sequence[str] | None = ..., other_code: Sequence[int] | None = ..., schema: str | None = ...) -> None: ...
 
 class ReadableAggregate(_Message):
     type: str
