@@ -18,8 +18,8 @@ import { loadWithSources, type Sources } from './local-sources.js';
 import { lowerAsync } from './loops/lower-async.js';
 
 /**
- * A model file that imports these gets this process's own modules, wherever it lies. With its own copies, its errors
- * would not be instances of our classes.
+ * A model file that imports these gets this process's own modules, wherever it lies. So nothing needs to be installed
+ * beside it.
  */
 const OWN_MODULES = {
   'ringfold/model': modelSurface,

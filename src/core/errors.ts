@@ -105,12 +105,21 @@ export class RingfoldError extends Error {
   }
 
   /**
-   * Wraps any other error as INTERNAL, and keeps it as the cause. An error of another copy of this class, such as the
-   * one in `ringfold-client`, keeps its code.
+   * `instanceof RingfoldError` also holds for an error of another copy of the package, such as that of a second bundle.
+   * Every release knows it by its name and its inherited `retryable`, so neither may change. Subclasses stay exact.
    */
+  static override [Symbol.hasInstance](value: unknown): boolean {
+    if (!(value instanceof Error)) return false;
+    // biome-ignore lint/complexity/noThisInStatic: subclasses inherit this method
+    const { prototype } = this;
+    if (Object.prototype.isPrototypeOf.call(prototype, value)) return true;
+    if (prototype !== RingfoldError.prototype) return false;
+    return value.name === 'RingfoldError' && 'retryable' in Object.getPrototypeOf(value);
+  }
+
+  /** Wraps any other error as INTERNAL, and keeps it as the cause. That includes a code which only a newer copy has. */
   static from(thrown: unknown): RingfoldError {
-    if (thrown instanceof RingfoldError) return thrown;
-    if (isOfAnyCopy(thrown)) return withOrigin(thrown, originOf(thrown));
+    if (thrown instanceof RingfoldError && isErrorCode(thrown.code)) return thrown;
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return new RingfoldError('INTERNAL', `unexpected failure: ${reason}`, { cause: thrown });
   }
@@ -126,7 +135,7 @@ export function invalidConfiguration(message: string): RingfoldError {
 
 /** Returns the request in which a client has met this error. */
 export function originOf(thrown: unknown): CallOrigin | undefined {
-  if (!isOfAnyCopy(thrown)) return undefined;
+  if (!(thrown instanceof RingfoldError)) return undefined;
   const { call, node, requestId } = thrown;
   if (call === undefined || node === undefined) return undefined;
   return { call, node, ...(requestId !== undefined && { requestId }) };
@@ -149,10 +158,6 @@ function detailsWithoutTokens(details: ErrorDetails): ErrorDetails {
       typeof value === 'string' ? withoutTokens(value) : value,
     ]),
   );
-}
-
-function isOfAnyCopy(thrown: unknown): thrown is RingfoldError {
-  return thrown instanceof Error && thrown.name === 'RingfoldError' && isErrorCode(Object(thrown).code);
 }
 
 export function isErrorCode(text: string): text is ErrorCode {

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect } from 'vitest';
 import type * as library from '../../src/client/index.js';
-import { RingfoldError } from '../../src/client/index.js';
 import type { LocalCluster, LocalNode } from './local-cluster.js';
 import { type NodeHosts, ON_LOOPBACK } from './node-hosts.js';
 import { reportNotTested } from './not-tested.js';
@@ -29,10 +28,7 @@ export class Release {
 
   /** What its `ringfold` exports to programs. */
   async client(): Promise<typeof library> {
-    const exported = await import(pathToFileURL(join(this.root, 'dist/client/index.js')).href);
-    // So that its errors are understood as those of the client that the tests were written for.
-    Object.setPrototypeOf(exported.RingfoldError.prototype, RingfoldError.prototype);
-    return exported;
+    return await import(pathToFileURL(join(this.root, 'dist/client/index.js')).href);
   }
 
   /** For `wrapper`: what is started through it is this release instead. */

@@ -63,16 +63,18 @@ function asOf({ atRevision, atTime, occurredBy }: GetOptions): GetRequest['asOf'
 /** The fields that `notModifiedSince` accepts, so that the result of an earlier `get` can be passed unchanged. */
 const LOOKUP_FIELDS = ['revision', 'stateVersion', 'sessionToken', 'status', 'state', 'recordedAt'];
 
-/** The results of lookups with `occurredBy`. Their revisions do not identify their states. */
-const partialStates = new WeakSet<object>();
+/**
+ * Marks the results of lookups with `occurredBy`, whose revisions do not identify their states. The symbol is shared,
+ * because a result may be passed to a client of another copy of the package.
+ */
+const PARTIAL = Symbol.for('ringfold.partialState');
 
 export function markedAsPartial<Result extends object>(result: Result): Result {
-  partialStates.add(result);
-  return result;
+  return Object.defineProperty(result, PARTIAL, { value: true });
 }
 
 function notModifiedSince(since: GetOptions['notModifiedSince']): GetRequest['notModifiedSince'] {
-  if (since === undefined || partialStates.has(since)) return undefined;
+  if (since === undefined || PARTIAL in Object(since)) return undefined;
   if (typeof since !== 'object' || since === null) {
     throw invalid(`notModifiedSince must be { revision, stateVersion }, not ${shown(since)}`);
   }

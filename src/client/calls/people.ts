@@ -67,8 +67,11 @@ const PERSON_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
 const LOOKUP_OPTIONS = [...PERSON_OPTIONS, 'include', 'related'];
 const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
 
-/** The email address that has found a person, by the person's list of customers. A removal sends it to the node. */
-const LOOKUP_ADDRESSES = new WeakMap<Person['customers'], string>();
+/**
+ * A hidden field of a person's list of customers: the email address that has found the person. A removal sends it to the
+ * node, also through a client of another copy of the package.
+ */
+const LOOKUP_ADDRESS = Symbol.for('ringfold.lookupAddress');
 
 /**
  * Implements `PeopleCalls`. Any node answers these calls. Most go to the owner of the customer that they name, which
@@ -151,7 +154,7 @@ export class PeopleClient implements Persons, IdentifierControl {
     const who = checkedArguments(() => whoOf(given));
     const person = await this.#lookUp<State>(who, options);
     if (person && typeof who !== 'string' && who.kind === 'email')
-      LOOKUP_ADDRESSES.set(person.customers, who.value);
+      Object.defineProperty(person.customers, LOOKUP_ADDRESS, { value: who.value });
     return person;
   }
 
@@ -220,7 +223,7 @@ export class PeopleClient implements Persons, IdentifierControl {
         customerId: checkedId(person.id),
         expectedCustomerIds: person.customers.map(({ customerId }) => customerId),
         expectedIdentifiers: person.customers.reduce((sum, { identifiers }) => sum + identifiers.length, 0),
-        email: LOOKUP_ADDRESSES.get(person.customers),
+        email: Reflect.get(person.customers, LOOKUP_ADDRESS),
         alone: options.alone === true,
       });
     });

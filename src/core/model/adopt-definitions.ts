@@ -1,4 +1,3 @@
-import { RingfoldError } from '../errors.js';
 import { customer } from '../shop/customer.js';
 import type { Aggregate } from './aggregate.js';
 import { invalidModel } from './check-fields.js';
@@ -8,9 +7,9 @@ import type { Index, Projection } from './view-types.js';
 const METHODS = ['check', 'fold', 'isNewest', 'newest'] as const;
 
 /**
- * Returns a result of `defineAggregate` ready for use, or undefined for any other value. An aggregate from another copy
- * of Ringfold, such as `ringfold-client`, throws that copy's error class, so its errors are converted. An extension
- * is applied to this copy's built-in customer, which may be of another version.
+ * Returns a result of `defineAggregate` ready for use, or undefined for any other value. It may come from another copy
+ * of Ringfold, such as `ringfold-client`. Then an extension is applied to this copy's built-in customer, which may be of
+ * another version.
  * @throws INVALID_MODEL if an extension does not fit that version, or the other copy is too old
  */
 export function adoptAggregate(value: unknown): Aggregate | undefined {
@@ -22,13 +21,7 @@ export function adoptAggregate(value: unknown): Aggregate | undefined {
       `aggregate '${value.type}'`,
       'it was defined with an outdated Ringfold package; update that package, and build the model again',
     );
-  const { upgradeState } = value;
-  return {
-    ...value,
-    ...(upgradeState && { upgradeState: (...state) => withOwnErrors(() => upgradeState(...state)) }),
-    check: (...event) => withOwnErrors(() => value.check(...event)),
-    fold: (...event) => withOwnErrors(() => value.fold(...event)),
-  };
+  return value;
 }
 
 function isLikeAggregate(value: unknown): value is Aggregate {
@@ -44,29 +37,7 @@ function isLikeAggregate(value: unknown): value is Aggregate {
 export function adoptDerived(value: unknown): Index | Projection | undefined {
   const { kind, name, keysOf, select, keyOf, add, merge } = Object(value) as Partial<Index & Projection>;
   if (typeof name !== 'string') return undefined;
-  if ((kind as string) === 'index' && typeof keysOf === 'function' && typeof select === 'function') {
-    const index = value as Index;
-    return {
-      ...index,
-      keysOf: (...given) => withOwnErrors(() => index.keysOf(...given)),
-      select: (searched) => withOwnErrors(() => index.select(searched)),
-    };
-  }
-  const isProjection = [keyOf, add, merge].every((field) => typeof field === 'function');
-  if ((kind as string) !== 'projection' || !isProjection) return undefined;
-  const projection = value as Projection;
-  return {
-    ...projection,
-    keyOf: (event) => withOwnErrors(() => projection.keyOf(event)),
-    add: (...given) => withOwnErrors(() => projection.add(...given)),
-    merge: (...given) => withOwnErrors(() => projection.merge(...given)),
-  };
-}
-
-function withOwnErrors<Result>(call: () => Result): Result {
-  try {
-    return call();
-  } catch (thrown) {
-    throw RingfoldError.from(thrown);
-  }
+  const needed = (kind as string) === 'index' ? [keysOf, select] : [keyOf, add, merge];
+  const isView = ['index', 'projection'].includes(kind!) && needed.every((one) => typeof one === 'function');
+  return isView ? (value as Index | Projection) : undefined;
 }

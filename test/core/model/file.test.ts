@@ -2,15 +2,13 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type Definition, loadModel } from '../../../src/adapters/model-file.js';
+import { loadModel } from '../../../src/adapters/model-file.js';
 import { RingfoldError } from '../../../src/core/errors.js';
 import type { Aggregate } from '../../../src/core/model/aggregate.js';
 import type { Model } from '../../../src/core/model/index.js';
-import type { ProjectedEvent } from '../../../src/core/model/view-types.js';
 import { builtInModel } from '../../../src/core/shop/built-in-model.js';
 import { customer } from '../../../src/core/shop/customer.js';
 import { recorded } from '../../support/given.js';
-import { thrownBy } from '../../support/thrown-by.js';
 
 let directory: string;
 beforeAll(() => {
@@ -153,22 +151,7 @@ describe('a model file', () => {
 });
 
 describe('an aggregate of a program that starts a node', () => {
-  it('may come from another copy of Ringfold, such as the client, and has our errors', async () => {
-    const refuse = () => {
-      throw Object.assign(new Error('no'), {
-        name: 'RingfoldError',
-        code: 'INVALID_EVENT',
-        details: { path: 'by' },
-      });
-    };
-    const cart = { ...customer, type: 'cart', check: refuse, fold: refuse };
-    const adopted = (await loadModel([], [cart])).aggregate('cart');
-    const refusal = { code: 'INVALID_EVENT', message: 'no', details: { path: 'by' } };
-    expect(thrownBy(() => adopted.check('emptied', 1, {}))).toMatchObject(refusal);
-    expect(thrownBy(() => adopted.fold({}, recorded({ type: 'emptied', data: {} })))).toMatchObject(refusal);
-  });
-
-  it('is refused if that copy is too old', async () => {
+  it('is refused if it comes from a copy of Ringfold that is too old', async () => {
     const cart = { ...customer, type: 'cart', schemaOf: undefined as never };
     await expect(loadModel([], [cart])).rejects.toMatchObject({
       code: 'INVALID_MODEL',
@@ -232,29 +215,6 @@ describe('indexes and projections of a model file', () => {
     expect(namesIn(model)).toEqual(expect.arrayContaining(['label 1', 'label 2', 'events 1']));
     const label = model.indexes.find(({ name }) => name === 'label')!;
     expect(label.keysOf({ tags: ['vip'] }, 'ana')).toEqual(['vip']);
-  });
-
-  it('may come from another copy of Ringfold, and have our errors', async () => {
-    const refuse = () => {
-      throw Object.assign(new Error('no'), { name: 'RingfoldError', code: 'FOLD_FAILED', details: {} });
-    };
-    const sharing = { name: 'x', version: 1, aggregateType: 'customer' };
-    const others = [
-      { ...sharing, kind: 'index', keysOf: refuse, select: refuse },
-      { ...sharing, kind: 'projection', name: 'y', keyOf: refuse, add: refuse, merge: refuse },
-    ];
-    const { indexes, projections } = await loadModel([], others as unknown as Definition[]);
-    const event = recorded({ type: 'tagged', data: {} }) as ProjectedEvent;
-    const y = projections.find(({ name }) => name === 'y')!;
-    for (const call of [
-      () => indexes.find(({ name }) => name === 'x')!.keysOf({}, 'ana'),
-      () => indexes.find(({ name }) => name === 'x')!.select({}),
-      () => y.keyOf(event),
-      () => y.add(0, event),
-      () => y.merge(0, 0, 'a'),
-    ]) {
-      expect(thrownBy(call)).toMatchObject({ code: 'FOLD_FAILED', message: 'no' });
-    }
   });
 
   it('are refused when two of them are the same, and so are aggregates: both places are named', async () => {
