@@ -1,5 +1,5 @@
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { codeBlocks } from '../docs/markdown.js';
@@ -25,11 +25,11 @@ beforeAll(() => {
 });
 
 /** A project with the package, and of others only what it depends on. */
-async function project(): Promise<string> {
+async function project(installedName = 'ringfold-client'): Promise<string> {
   const directory = await temporaryDirectory();
   const modules = join(directory, 'node_modules');
-  mkdirSync(join(modules, 'ringfold-client'), { recursive: true });
-  execFileSync('tar', ['-xzf', tarball, '-C', join(modules, 'ringfold-client'), '--strip-components=1']);
+  mkdirSync(join(modules, installedName), { recursive: true });
+  execFileSync('tar', ['-xzf', tarball, '-C', join(modules, installedName), '--strip-components=1']);
   for (const name of [...Object.keys(manifest.dependencies), '@types/node']) {
     mkdirSync(join(modules, name, '..'), { recursive: true });
     symlinkSync(join(ROOT, 'node_modules', name), join(modules, name));
@@ -185,6 +185,44 @@ describe('ringfold-client', () => {
     expect(output.match(/error TS.*/g)).toEqual(
       [...mistakes.matchAll(quotes)].map(([, quote]) => expect.stringContaining(quote!)),
     );
+  });
+});
+
+describe("the manual's bundles run without node_modules", () => {
+  const blocks = ['docs/guides/write-a-model.md', 'docs/guides/connect-from-node.md'].flatMap(codeBlocks);
+  const commands = blocks.find(({ text }) => text.startsWith('npx esbuild'))!.text;
+
+  async function fullProject(): Promise<string> {
+    const directory = await temporaryDirectory();
+    mkdirSync(join(directory, 'node_modules'));
+    symlinkSync(ROOT, join(directory, 'node_modules/ringfold'));
+    return directory;
+  }
+
+  it.each([
+    ['ringfold', 'ringfold', fullProject, commands],
+    ['ringfold, not minified', 'ringfold', fullProject, commands.replaceAll(' --minify', '')],
+    ['ringfold-client', 'ringfold-client', () => project(), commands],
+    ['ringfold-client under the name ringfold', 'ringfold', () => project('ringfold'), commands],
+  ])('with %s', async (_, imported, install, script) => {
+    const [directory, deployed] = [await install(), await temporaryDirectory()];
+    mkdirSync(join(directory, 'node_modules/.bin'));
+    symlinkSync(join(ROOT, 'node_modules/.bin/esbuild'), join(directory, 'node_modules/.bin/esbuild'));
+    const sourceOf = (file: string) =>
+      blocks
+        .find(({ attributes }) => attributes.file === file)!
+        .text.replace("from 'ringfold", `from '${imported}`);
+    for (const file of ['wishlist.ts', 'wishes.ts']) writeFileSync(join(directory, file), sourceOf(file));
+    await run('bash', ['-ec', script], directory);
+    cpSync(join(directory, 'dist'), deployed, { recursive: true });
+    writeFileSync(join(deployed, 'wishlist.ts'), sourceOf('wishlist.ts'));
+
+    for (const bundle of ['wishes.cjs', 'wishes.mjs']) {
+      const node = await startRealNode({ partitions: 1, model: [join(deployed, 'wishlist.ts')] });
+      onTestFinished(() => node.stop());
+      const { stdout } = await run('env', [`STORE_URL=ringfold://${node.address}`, 'node', bundle], deployed);
+      expect(stdout).toBe("[ 'TEA-250' ]\n");
+    }
   });
 });
 
