@@ -219,7 +219,7 @@ describe('the command line', () => {
     }
     const commands = [...stdout.matchAll(/^ {2}([a-z-]+) {2,}[A-Z]/gm)].map((match) => match[1]!);
     const names =
-      'demo start cluster generate report append import identify link unlink identifiers values person get events why find customers segments totals projection sql mcp tail forward consumers export remove redact backup restore removals status access write-key rehearse upgrade drain undrain transfer-leader partitions replication-factor recover postgres help';
+      'demo start cluster generate report append import identify link unlink identifiers values person get events why find customers segments totals projection sql mcp tail forward consumers export remove redact backup restore removals status access write-key rehearse schema upgrade drain undrain transfer-leader partitions replication-factor recover postgres help';
     expect(commands.join(' ')).toBe(names);
     expect(linesTooLong(stdout)).toEqual([]);
     for (const command of commands.slice(0, -1)) {

@@ -17,11 +17,17 @@ export function addSchemaCommand(program: Command, parts: ProgramParts): void {
     const { definitions, warnings } =
       files.length > 0 ? modelSchema(await parts.loadModel(files)) : await askNode(session);
     for (const warning of warnings) await session.notes.prose(printable(`warning: ${warning}`));
-    const schema = { $schema: 'https://json-schema.org/draft/2020-12/schema', $defs: definitions };
+    // Some generators make only the types that the root refers to.
+    const properties = Object.fromEntries(
+      Object.keys(definitions).map((name) => [name, { $ref: `#/$defs/${name}` }]),
+    );
+    const schema = { $schema: DIALECT, title: 'Model', type: 'object', properties, $defs: definitions };
     await session.out.line(JSON.stringify(schema, undefined, session.settings.json ? undefined : 2));
     return EXIT.ok;
   });
 }
+
+const DIALECT = 'https://json-schema.org/draft/2020-12/schema';
 
 const EXAMPLES = `
 Examples:
