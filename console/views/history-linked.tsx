@@ -12,8 +12,8 @@ import { useOrders } from './person/orders.js';
 import { AggregateCard } from './person/own-cards.js';
 import { Timeline, useTimeline } from './person/timeline.js';
 
-/** Takes the place of a stream without events. */
-export function LinkedHistory({ stream }: { stream: Stream }) {
+/** Takes the place of a stream without events. @param filled the aggregates in which the person has some */
+export function LinkedHistory({ stream, filled = [] }: { stream: Stream; filled?: readonly string[] }) {
   const session = useSession();
   const { aggregate } = stream;
   const loaded = useResource(aggregate, { load: () => loadHolders(stream, session) });
@@ -23,6 +23,13 @@ export function LinkedHistory({ stream }: { stream: Stream }) {
     return (
       <Empty title="No events">
         <p>This customer's {aggregate} stream was never begun, or it was removed.</p>
+        {filled
+          .filter((other) => other !== aggregate)
+          .map((other) => (
+            <p key={other}>
+              <a href={historyLink({ ...stream, aggregate: other })}>Show the events of {other}</a>
+            </p>
+          ))}
       </Empty>
     );
   return (

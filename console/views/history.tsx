@@ -33,7 +33,7 @@ export function HistoryView({ route: { subject: customerId, query } }: { route: 
       </Heading>
       {tabs}
       <Progress of={revisions} />
-      {revisions.value === null && <LinkedHistory stream={stream} />}
+      {revisions.value === null && <LinkedHistory stream={stream} filled={filled} />}
     </>
   );
 }

@@ -8,6 +8,7 @@ import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { simulateOtherMachine } from '../support/other-machine.js';
 import { startRealNode } from '../support/real-node.js';
+import { aWallet } from '../support/wallet-model.js';
 import {
   button,
   type ConsoleOptions,
@@ -124,6 +125,22 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     await page.keyboard.type('o\n');
     await page.getByText('No events').waitFor();
     expect((await askHttp(node.httpUrl!, 'GET /v1/customers/bo')).status).toBe(410);
+  });
+
+  it('leads from a history without events to one that has some', async () => {
+    await using own = await startRealNode({ partitions: 1, aggregates: [aWallet()] });
+    const json = { type: 'paid', data: { amount: 1 } };
+    await askHttp(own.httpUrl!, 'POST /v1/customers/cy/events?aggregate=wallet', { json });
+    const page = await open('customers/cy?aggregate=customer', {
+      url: own.httpUrl!,
+      expectedError: /status of 404/,
+    });
+    await textsOf(page.getByRole('link', { name: 'Show the events of' })).toEqual([
+      'Show the events of wallet',
+    ]);
+    await page.getByRole('link', { name: 'Show the events of wallet' }).click();
+    await page.getByText('Revision 0 of 0').waitFor();
+    await page.close();
   });
 
   it('shows live events, filtered by a value that was clicked', async () => {

@@ -4,6 +4,7 @@ import { printable } from '../../lib/text/printable.js';
 import { parseCount, parseRevision } from '../../tools/input/arguments.js';
 import { eventJson } from '../../tools/terminal/event-json.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { hinted } from '../../tools/terminal/other-aggregates.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson } from '../find-person.js';
 import { EventTable } from '../output/event-table.js';
@@ -50,26 +51,24 @@ async function listEvents(
   const direction = backwards ? 'backwards' : 'forwards';
   const print = eventPrinter(session, person);
   let count = 0;
+  let absence = `${printable(customerId)} has no ${from === undefined ? '' : 'such '}events (aggregate ${aggregate})`;
   await session.withClient(async (client) => {
     const readOptions = { ...session.callOptions, aggregate, direction, limit } as const;
-    const personId = person ? (await findPerson(session, client, customerId, aggregate))?.id : undefined;
-    if (person && personId === undefined) return;
+    const who = person ? await findPerson(session, client, customerId, aggregate) : customerId;
+    if (who === undefined) return;
     const events =
-      personId !== undefined
-        ? client.persons.read(personId, readOptions)
-        : client.read(customerId, { ...readOptions, fromRevision: from });
+      typeof who === 'string'
+        ? client.read(who, { ...readOptions, fromRevision: from })
+        : client.persons.read(who.id, readOptions);
     for await (const event of events) {
       await print.event(event);
       count++;
     }
+    if (count === 0 && !session.settings.json) absence = await hinted(client, absence, who, aggregate);
   });
   await print.end();
   if (count > 0) return EXIT.ok;
-  if (!session.settings.json) {
-    await session.notes.prose(
-      `${printable(customerId)} has no ${from === undefined ? '' : 'such '}events (aggregate ${aggregate})`,
-    );
-  }
+  if (!session.settings.json) await session.notes.prose(absence);
   return EXIT.notFound;
 }
 

@@ -8,6 +8,7 @@ import { linesOf } from '../../tools/histories/history-lines.js';
 import { collect } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { LineWriter } from '../../tools/terminal/line-writer.js';
+import { hinted } from '../../tools/terminal/other-aggregates.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { exportReport } from '../export-access-report.js';
@@ -118,7 +119,7 @@ async function writeAll(
   let values = 0;
   let identityEvents = 0;
   let doubtful: DoubtfulCustomers = {};
-  let isEmpty = true;
+  let absence: string | undefined = printable(emptyText(options));
   try {
     await session.withClient(async (client) => {
       const chosen = await chooseCustomers(session, client, options);
@@ -127,7 +128,7 @@ async function writeAll(
       for await (const history of historiesOf(session, client, chosen.customerIds)) {
         const wanted = aggregates === undefined ? history : ofAggregates(history, new Set(aggregates));
         for (const line of linesOf(wanted)) {
-          isEmpty = false;
+          absence = undefined;
           if (isShown) await out.line(line);
           else pending = pending === '' ? line : `${pending}\n${line}`;
           if (pending.length < WRITE_LENGTH_MIN) continue;
@@ -141,13 +142,20 @@ async function writeAll(
         values += wanted.values?.length ?? 0;
       }
       if (pending !== '') await out.exactLine(pending);
+      if (
+        absence !== undefined &&
+        chosen.who !== undefined &&
+        aggregates !== undefined &&
+        !session.settings.json
+      )
+        absence = await hinted(client, absence, chosen.who, aggregates[0]!);
     });
   } finally {
     progress?.stop();
   }
   // A misspelt id or aggregate must not look like an empty result.
-  if (isEmpty && (customerId ?? aggregates) !== undefined && !session.settings.json)
-    await session.notes.prose(printable(emptyText(options)));
+  if (absence !== undefined && (customerId ?? aggregates) !== undefined && !session.settings.json)
+    await session.notes.prose(absence);
   return { events, values, identityEvents, doubtful };
 }
 
@@ -157,11 +165,11 @@ async function chooseCustomers(
   client: Client,
   { customer, person: who }: ExportCommandOptions,
 ) {
-  if (who === undefined) return { customerIds: [customer], doubtful: {} };
+  if (who === undefined) return { who: customer, customerIds: [customer], doubtful: {} };
   const person = await findPerson(session, client, who);
   const doubtful = await warnOfRelatedCustomers(session, client, { who, person }, 'export');
   if (person === undefined) throw new NoSuchPerson();
-  return { customerIds: person.customers.map(({ customerId }) => customerId), doubtful };
+  return { who: person, customerIds: person.customers.map(({ customerId }) => customerId), doubtful };
 }
 
 async function* historiesOf(session: Session, client: Client, customerIds: readonly (string | undefined)[]) {

@@ -1,11 +1,12 @@
 import { type Command, Option } from 'commander';
-import type { GetOptions, Lookup } from '../../client/types.js';
+import type { Client, GetOptions, Lookup } from '../../client/types.js';
 import { authorStateVersion, hasAuthorCode } from '../../core/model/built-in-versions.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { printable } from '../../lib/text/printable.js';
 import { dateOf } from '../../lib/time/temporal.js';
 import { parseLastTime, parseRevision, parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { hinted } from '../../tools/terminal/other-aggregates.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { looksLikeIdentifier } from '../find-person.js';
 import { prettyJson } from '../output/pretty-json.js';
@@ -55,8 +56,12 @@ async function get(
   customerId: string,
 ): Promise<ExitCode | undefined> {
   const { aggregate, atRevision, atTime, occurredBy, stateOnly } = options;
-  const lookup = await session.withClient((client) => {
-    return client.get(customerId, { ...session.callOptions, aggregate, atRevision, atTime, occurredBy });
+  const lookup = await session.withClient(async (client) => {
+    const asked = { ...session.callOptions, aggregate, atRevision, atTime, occurredBy };
+    const lookup = await client.get(customerId, asked);
+    if (lookup.status !== 'found' && !session.settings.json)
+      await session.notes.prose(await absence(client, customerId, aggregate, lookup, options));
+    return lookup;
   });
   const found = lookup.status === 'found';
   if (session.settings.json) {
@@ -66,8 +71,6 @@ async function get(
     if (!stateOnly) await session.out.line(heading(session, customerId, aggregate, lookup));
     await session.out.line(prettyJson(lookup.state, session.colours));
     if (!stateOnly && hasUndated(lookup.state)) await session.notes.prose(UNDATED_NOTE);
-  } else {
-    await session.notes.prose(absence(customerId, aggregate, lookup, options));
   }
   return found ? EXIT.ok : EXIT.notFound;
 }
@@ -97,21 +100,26 @@ function heading(
 }
 
 /** Explains why a lookup found no state. */
-export function absence(
+export async function absence(
+  client: Client,
   customerId: string,
   aggregate: string,
   lookup: Lookup<unknown>,
-  { atTime, occurredBy }: GetOptions = {},
-): string {
+  options: GetOptions = {},
+): Promise<string> {
   const name = printable(customerId);
   if (lookup.status === 'removed')
     return `${name} was removed (aggregate ${aggregate}, last revision ${lookup.revision})`;
+  return await hinted(client, noEventsText(name, aggregate, options), customerId, aggregate);
+}
+
+function noEventsText(name: string, aggregate: string, { atTime, occurredBy }: GetOptions): string {
   if (occurredBy !== undefined) {
     const known = atTime === undefined ? '' : `, and were recorded by ${dateOf(atTime).toISOString()}`;
     return `${name} has no events that occurred by ${dateOf(occurredBy).toISOString()}${known} (aggregate ${aggregate})`;
   }
   if (atTime === undefined) {
-    const advice = looksLikeIdentifier(customerId) ? '. For an identifier, use `ringfold person`' : '';
+    const advice = looksLikeIdentifier(name) ? '. For an identifier, use `ringfold person`' : '';
     return `${name} has no events (aggregate ${aggregate})${advice}`;
   }
   const time = dateOf(atTime).toISOString();

@@ -3,6 +3,7 @@ import type { Person, PersonAggregate } from '../../client/people-types.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { collect, parseCountOrZero } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { hasNoEvents, hinted } from '../../tools/terminal/other-aggregates.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson } from '../find-person.js';
 import { customersTable, linksTable, ordersText } from '../output/person-text.js';
@@ -41,6 +42,8 @@ Examples:
 \`events\`, \`why\`, \`export\` and \`remove\` take --person.
 Exit code 3: there is no such person.`;
 
+const NO_EVENTS = 'no events';
+
 async function showPerson(
   session: Session,
   { aggregate, include: aggregates, segments, orders }: PersonCommandOptions,
@@ -48,22 +51,28 @@ async function showPerson(
 ): Promise<ExitCode> {
   const include =
     (aggregates ?? segments ?? orders) === undefined ? undefined : { aggregates, segments, orders };
-  const person = await session.withClient((client) => findPerson(session, client, who, aggregate, include));
+  let absence: string | undefined;
+  const person = await session.withClient(async (client) => {
+    const found = await findPerson(session, client, who, aggregate, include);
+    if (found !== undefined && hasNoEvents(found) && !session.settings.json)
+      absence = await hinted(client, NO_EVENTS, found, aggregate);
+    return found;
+  });
   for (const note of stalenessNotes(person ?? {})) await session.notes.prose(note);
   if (session.settings.json)
     await session.out.line(
       JSON.stringify({ status: person === undefined ? 'not_found' : 'found', aggregate, ...person }),
     );
-  else if (person !== undefined) await session.out.line(personText(session, person, aggregate));
+  else if (person !== undefined) await session.out.line(personText(session, person, aggregate, absence));
   return person === undefined ? EXIT.notFound : EXIT.ok;
 }
 
-function personText(session: Session, person: Person, aggregate: string): string {
+function personText(session: Session, person: Person, aggregate: string, absence?: string): string {
   const { colours } = session;
   const details = `person · ${counted(person.customers.length, 'customer')} · ${aggregate}`;
   return [
     `${colours.bold(printable(person.id))}  ${colours.dim(details)}`,
-    ...statesOf(session, person, aggregate),
+    ...statesOf(session, person, aggregate, absence),
     ...Object.entries(person.aggregates ?? {}).flatMap(([name, states]) => [
       '',
       colours.bold(printable(name)),
@@ -82,10 +91,11 @@ function statesOf(
   { colours }: Session,
   { state, customers }: Person | PersonAggregate,
   aggregate: string,
+  absence = NO_EVENTS,
 ): string[] {
   if (state !== undefined) return [prettyJson(state, colours)];
   const own = customers.filter((customer) => customer.state !== undefined);
-  if (own.length === 0) return [colours.dim('no events')];
+  if (own.length === 0) return [colours.dim(absence)];
   return [
     colours.dim(`The aggregate ${aggregate} is not merged, so each customer has its own state.`),
     ...own.map((customer) => `${printable(customer.customerId)} ${prettyJson(customer.state, colours)}`),

@@ -6,6 +6,7 @@ import type { DoubtfulCustomers } from '../../core/shop/possibly-related-custome
 import { counted, printable } from '../../lib/text/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { hinted } from '../../tools/terminal/other-aggregates.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { checkLoneRemoval, NOT_SUPPRESSED } from '../check-lone-removal.js';
 import { confirm } from '../confirm.js';
@@ -80,6 +81,7 @@ async function remove(
     );
   }
   const what = aggregate === undefined ? 'all events and values' : `the ${aggregate} stream`;
+  let absence: string | undefined;
   const { receipt, lone, ...result } = await session.withClient(async (client) => {
     const lone = aggregate === undefined ? await checkLoneRemoval(session, client, customerId, alone) : {};
     if (!options.yes) await confirmRemoval(session, `${what} of customer ${printable(customerId)}`);
@@ -94,12 +96,17 @@ async function remove(
       await session.notes.prose('To remove the person that has this identifier, add --person.');
       return { ...removed, lone, receipt: undefined };
     }
+    if (removed.removedStreams === 0 && aggregate !== undefined && !session.settings.json) {
+      const message = `${printable(customerId)} has no events (aggregate ${aggregate}): nothing to remove`;
+      const howToRead = (other: string) => `\`ringfold events\` with --aggregate ${other}`;
+      absence = await hinted(client, message, customerId, aggregate, howToRead);
+    }
     const receipt = options.receipt
       ? await awaitReceipt(session, client, [customerId], 'the removal is done')
       : undefined;
     return { ...removed, lone, receipt };
   });
-  const lines = [resultText(customerId, result), ...leftOutLines(lone)];
+  const lines = [absence ?? resultText(customerId, result), ...leftOutLines(lone)];
   if (session.settings.json)
     await session.out.line(
       JSON.stringify({ customerId, ...(aggregate && { aggregate }), ...result, ...lone, receipt }),

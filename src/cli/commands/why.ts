@@ -8,6 +8,7 @@ import { similarName } from '../../lib/text/similar-name.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { eventJson } from '../../tools/terminal/event-json.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { hasNoEvents, hinted } from '../../tools/terminal/other-aggregates.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { findPerson } from '../find-person.js';
 import { EventTable } from '../output/event-table.js';
@@ -94,7 +95,7 @@ async function explainCustomer(
   }
   if (session.settings.json)
     await session.out.line(JSON.stringify(lookupJson(customerId, aggregate, lookup)));
-  else await session.notes.prose(absence(customerId, aggregate, lookup));
+  else await session.notes.prose(await absence(client, customerId, aggregate, lookup));
   return undefined;
 }
 
@@ -107,6 +108,10 @@ async function explainPerson(
 ): Promise<Explained | undefined> {
   const person = await findPerson(session, client, who, aggregate);
   if (person === undefined) return undefined;
+  if (hasNoEvents(person) && !session.settings.json) {
+    const message = `${printable(who)} has no events (aggregate ${aggregate})`;
+    return void (await session.notes.prose(await hinted(client, message, person, aggregate)));
+  }
   const callOptions = { deadlineMs: DEADLINE_MS, ...session.callOptions, aggregate };
   return { ...(await client.persons.explain(person.id, path, callOptions)), state: person.state };
 }

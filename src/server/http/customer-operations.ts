@@ -10,6 +10,7 @@ import { momentText, parseLastMoment } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventJson, StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
+import { withHint } from './other-aggregates.js';
 import { HttpRefusal } from './problem.js';
 import { RECEIPT, receiptOf } from './receipt.js';
 import { invalid } from './request-input.js';
@@ -27,9 +28,14 @@ const atRevision = schemas.count.optional().describe('Use the state after this r
 
 /** One customer's states and events. */
 export function customerOperations(environment: HttpEnvironment): Operation[] {
-  return [getCustomer, appendEvents, listEvents, explainValue, removeCustomer, redactEvent].map((make) =>
-    make(environment),
-  );
+  return [
+    withHint(getCustomer),
+    appendEvents,
+    listEvents,
+    withHint(explainValue),
+    removeCustomer,
+    redactEvent,
+  ].map((make) => make(environment));
 }
 
 function getCustomer({ calls }: HttpEnvironment): Operation {

@@ -14,6 +14,7 @@ import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventJson, orderJson, storedJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
+import { withHint } from './other-aggregates.js';
 import * as schemas from './people-schemas.js';
 import { HttpRefusal } from './problem.js';
 import { RECEIPT, receiptOf } from './receipt.js';
@@ -29,7 +30,9 @@ export const BY = {
 
 /** The operations on a person, that is, on all linked customers together. */
 export function personOperations(environment: HttpEnvironment): Operation[] {
-  return [getPerson, listPersonEvents, explainPersonValue, removePerson].map((make) => make(environment));
+  return [getPerson, listPersonEvents, withHint(explainPersonValue), removePerson].map((make) =>
+    make(environment),
+  );
 }
 
 function getPerson({ calls }: HttpEnvironment): Operation {

@@ -1,8 +1,10 @@
 import { z } from 'zod';
+import type { Person } from '../../client/people-types.js';
 import type { CallOptions, Client, RecordedEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { CustomerState } from '../../core/model/index.js';
 import { parsePath } from '../../core/model/path-text.js';
+import { hasNoEvents, hinted } from '../terminal/other-aggregates.js';
 import { brief } from './abbreviate-values.js';
 import { ITEM_LENGTH_MAX, PAGE_ITEMS_MAX, pageNumber, pageOf, STATE_LENGTH_MAX, tool } from './tool.js';
 
@@ -65,6 +67,7 @@ export const person = tool({
     const { links: _, ...parts } = found;
     return {
       lacks,
+      note: await absenceOf(client, found, aggregate),
       warning:
         found.staleSegments &&
         'The `staleSegments` could not be evaluated, so it is unknown whether the person is in them.',
@@ -83,8 +86,9 @@ export const timeline = tool({
     const limit = page * PAGE_ITEMS_MAX + 1;
     const events = client.persons.read(customerId, { ...options, aggregate, direction: 'backwards', limit });
     const { items, nextPage } = await pageOf(events, page);
-    if (items.length === 0) await checkExists(client, customerId, { ...options, aggregate });
-    return { nextPage, untrusted: items.map(briefEvent) };
+    const note =
+      items.length === 0 ? await checkExists(client, customerId, { ...options, aggregate }) : undefined;
+    return { nextPage, note, untrusted: items.map(briefEvent) };
   },
 });
 
@@ -105,7 +109,8 @@ export const why = tool({
       if (explained === undefined) throw nobody();
       return { isMember: explained.isMember, untrusted: brief(explained.reason, STATE_LENGTH_MAX) };
     }
-    await checkExists(client, customerId, { ...options, aggregate });
+    const absence = await checkExists(client, customerId, { ...options, aggregate });
+    if (absence !== undefined) throw new RingfoldError('REVISION_NOT_REACHED', absence);
     const steps = parsePath(path!);
     const { value = null, events } = await client.persons.explain(customerId, steps, {
       ...options,
@@ -131,9 +136,17 @@ function briefEvent({ occurredAt, type, customerId, actor, data, metadata }: Rec
   };
 }
 
-/** Throws for an unknown customer, so that a wrong id does not look like a person without events. */
+/** Throws for an unknown customer, so that a wrong id does not look like a person without events. Returns `absenceOf`. */
 async function checkExists(client: Client, customerId: string, options: CallOptions & { aggregate: string }) {
-  if ((await client.person(customerId, options)) === undefined) throw nobody();
+  const found = await client.person(customerId, options);
+  if (found === undefined) throw nobody();
+  return await absenceOf(client, found, options.aggregate);
+}
+
+async function absenceOf(client: Client, person: Person, aggregate: string): Promise<string | undefined> {
+  const message = `the person has no events (aggregate ${aggregate})`;
+  if (hasNoEvents(person))
+    return await hinted(client, message, person, aggregate, (other) => `aggregate: "${other}"`);
 }
 
 function nobody(): RingfoldError {

@@ -4,7 +4,7 @@ import { Client } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { expect, it, onTestFinished } from 'vitest';
 import { freeAddress } from '../../../bench/free-ports.js';
-import { connectAdmin } from '../../../src/client/index.js';
+import { connect, connectAdmin } from '../../../src/client/index.js';
 import { UNDATED_AT_MS } from '../../../src/core/undated-time.js';
 import { codeBlocks } from '../../docs/markdown.js';
 import { membersOf } from '../../features/reports/law/readers.js';
@@ -13,6 +13,7 @@ import { startRealNode } from '../../support/real-node.js';
 import { finished, spawnRingfold } from '../../support/ringfold-process.js';
 import { temporaryDirectory } from '../../support/temporary-directory.js';
 import { TrackedShop } from '../../support/tracked-shop.js';
+import { aWallet } from '../../support/wallet-model.js';
 
 const MARKER = 'zebra';
 const EMAIL = `${MARKER}@example.com`;
@@ -220,4 +221,20 @@ it('takes arguments as they are meant, and still lists and checks their types', 
       additionalProperties: false,
     },
   );
+});
+
+it('an answer without events names the aggregates that have some', async () => {
+  await using node = await startRealNode({ partitions: 1, aggregates: [aWallet()] });
+  await using client = connect(node.address);
+  await client.append(customerId, { type: 'paid', data: { amount: 1 } }, { aggregate: 'wallet' });
+  const { call } = await assistantOf({ node });
+  const note =
+    'the person has no events (aggregate customer). Aggregates with events: wallet. To read one, use aggregate: "wallet"';
+  expect(await call('person', { customerId })).toMatchObject({ note });
+  expect(await call('timeline', { customerId })).toMatchObject({ note, untrusted: [] });
+  expect(await call('why', { customerId, path: 'total' })).toEqual({
+    error: 'REVISION_NOT_REACHED',
+    message: note,
+  });
+  expect(await call('person', { customerId, aggregate: 'wallet' })).not.toHaveProperty('note');
 });
