@@ -12,7 +12,7 @@ import type { CustomerQueries } from '../core/customer-queries.js';
 import { runningModel } from '../core/describe-model.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
-import { modelSchema } from '../core/model/json-schema.js';
+import { type ModelSchema, modelSchema } from '../core/model/json-schema.js';
 import type { Model } from '../core/model/model.js';
 import { modelCodeFingerprint } from '../core/model/state-code.js';
 import { modelNames } from '../core/model-names.js';
@@ -68,12 +68,14 @@ export function handlersOf({
   admin,
   accounts,
 }: Services) {
+  // A large model takes most of a second to convert.
+  const schemas = new Map<boolean, ModelSchema>();
   return {
     ...methodsOf(store, CALLS),
     ...methodsOf(consumers, CONSUMER_CALLS),
     ...streams,
     ...features,
-    getReadableModel: async ({ withOutline, withNames, withBuilds, withSchema, isMasked }) => ({
+    getReadableModel: async ({ withOutline, withNames, withBuilds, withSchema, isMasked = false }) => ({
       ...readableModel(model, undefined),
       ...(catalog.featureLevel >= FEATURE_LEVELS.anyAggregate && { otherAggregates: [ALL] }),
       otherCode: otherCodeIn(catalog.record?.model ?? NO_MODEL, modelCodeFingerprint(model.aggregates)),
@@ -81,7 +83,9 @@ export function handlersOf({
         outline: { ...runningModel(model, builtInModel, startedAtMs), recorded: catalog.record?.model },
       }),
       ...(withNames && { names: modelNames(model, builtInModel) }),
-      ...(withSchema && { schema: modelSchema(model, { isMasked }) }),
+      ...(withSchema && {
+        schema: schemas.getOrInsertComputed(isMasked, () => modelSchema(model, { isMasked })),
+      }),
       ...(withBuilds && { builds: await builds.cluster() }),
     }),
     find: (request, context) => queries.find(request, context),
