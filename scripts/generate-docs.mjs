@@ -1,4 +1,5 @@
-// Updates the generated regions of docs/reference. With --check it writes nothing, and fails if a page is stale.
+// Updates the generated regions of docs/reference, and the gRPC service configuration. With --check it writes nothing,
+// and fails if a file is stale.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -7,6 +7,7 @@ import { httpRouteRegions } from './http.js';
 import { limitRegions } from './limits.js';
 import { fillRegions, type Regions } from './markdown.js';
 import { metricRegions } from './metrics.js';
+import { serviceConfig } from './service-config.js';
 import { sqlRegions } from './sql.js';
 import { warningRegions } from './warnings.js';
 
@@ -22,17 +23,20 @@ const PAGES: Readonly<Record<string, () => Regions>> = {
   'docs/reference/warnings.md': warningRegions,
 };
 
-/** Returns false if `isCheck` is set and a page is stale. */
+/** Returns false if `isCheck` is set and a file is stale. */
 export function updatePages({ isCheck }: { isCheck: boolean }): boolean {
   let isCurrent = true;
-  for (const [path, regionsOf] of Object.entries(PAGES)) {
+  const update = (path: string, textOf: (before: string) => string) => {
     const before = readFileSync(path, 'utf8');
-    const after = fillRegions(path, before, regionsOf());
-    if (after === before) continue;
+    const after = textOf(before);
+    if (after === before) return;
     if (isCheck) {
       console.error(`${path} does not match the code. Run: node scripts/generate-docs.mjs`);
       isCurrent = false;
     } else writeFileSync(path, after);
-  }
+  };
+  for (const [path, regionsOf] of Object.entries(PAGES))
+    update(path, (before) => fillRegions(path, before, regionsOf()));
+  update('proto/grpc-service-config.json', serviceConfig);
   return isCurrent;
 }

@@ -118,6 +118,11 @@ interface Rules<Request, Response, Result> {
   /** With `any_node`, the handler runs where the call arrives, and asks other nodes itself if it needs them. */
   readonly route: OwnerRoute<Request> | 'any_node';
   /**
+   * Says that a `command` or a `long_poll` may run twice, so that the published gRPC service configuration retries it.
+   * The other kinds only read, and are always retried. With `with_append_id`, the node refuses a retry without an id.
+   */
+  readonly retry?: 'safe' | 'with_append_id' | undefined;
+  /**
    * The first need that the cluster does not meet refuses the call, after the check of its right and before it is routed.
    * A stream cannot have needs. Code that is also reached without a dispatcher, as `RunningNode.admin` is, checks for itself.
    */

@@ -11,6 +11,7 @@ import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './con
 export const CONSUMER_CALLS = {
   takeEvents: call({
     kind: 'long_poll',
+    retry: 'safe',
     codec: takeEventsCodec,
     route: 'any_node',
     right: needToTake,
@@ -19,6 +20,7 @@ export const CONSUMER_CALLS = {
 
   finishEvents: call({
     kind: 'command',
+    retry: 'safe',
     codec: finishEventsCodec,
     route: 'any_node',
     right: (caller, { consumer }) => caller.need('consumers', consumer),

@@ -63,6 +63,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   append: call({
     kind: 'command',
+    retry: 'with_append_id',
     codec: appendCodec,
     route: WRITE_AT_OWNER,
     right: (caller, { aggregateType, events }) => caller.needToAppend(aggregateType, events),
@@ -77,6 +78,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   checkAppends: call({
     kind: 'command',
+    retry: 'safe',
     codec: checkAppendsCodec,
     route: { ...READ_AT_OWNER, skipsCopies: () => true, followsSplit: true },
     right: (caller) => caller.needAny('append'),
@@ -89,6 +91,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   write: call({
     kind: 'command',
+    retry: 'with_append_id',
     codec: writeCodec,
     route: WRITE_AT_OWNER,
     right: (caller, request) => caller.needToWrite(request),
@@ -128,6 +131,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   redact: call({
     kind: 'command',
+    retry: 'safe',
     codec: callCodec<RedactRequest, RedactResult>(
       plain(v1.RedactRequest, STREAM_RULES),
       plain(v1.RedactResponse, { otherIds: ABSENT_IF_EMPTY }),
@@ -145,6 +149,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   awaitErasure: call({
     kind: 'long_poll',
+    retry: 'safe',
     readsPartitions: true,
     codec: awaitErasureCodec,
     route: 'any_node',
@@ -231,6 +236,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   restore: call({
     kind: 'command',
+    retry: 'safe',
     codec: restoreCodec,
     route: { customer: ({ customerHash }) => customerHash, effect: () => 'idempotent' },
     // Only operators may restore, because restored events bring their own actors and times, and skip schemas and
@@ -241,6 +247,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   restoreBackup: call({
     kind: 'command',
+    retry: 'safe',
     codec: restoreBackupCodec,
     route: 'any_node',
     right: (caller) => caller.needOperate(),

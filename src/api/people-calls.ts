@@ -77,6 +77,7 @@ const filterLink: Filter<LinkRequest, Promise<LinkResult>> = (link, access) => a
 export const PEOPLE_CALLS = {
   identify: call({
     kind: 'command',
+    retry: 'safe',
     codec: identifyCodec,
     route: 'any_node',
     right(caller, { identifiers, contact, isDryRun }) {
@@ -93,13 +94,14 @@ export const PEOPLE_CALLS = {
 
   link: call({
     kind: 'command',
+    retry: 'safe',
     codec: linkCodec,
     route: 'any_node',
     right: needToLink,
     filter: filterLink,
   }),
 
-  unlink: call({ kind: 'command', codec: linkCodec, route: 'any_node', right: needToLink }),
+  unlink: call({ kind: 'command', retry: 'safe', codec: linkCodec, route: 'any_node', right: needToLink }),
 
   getPerson: call({
     kind: 'lookup',

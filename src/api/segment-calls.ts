@@ -39,12 +39,14 @@ const CHANGING = {
 export const SEGMENT_CALLS = {
   defineSegment: call({
     kind: 'command',
+    retry: 'safe',
     codec: viewedCodec(plain(v1.DefineSegmentRequest), SEGMENT),
     ...CHANGING,
   }),
 
   deleteSegment: call({
     kind: 'command',
+    retry: 'safe',
     codec: viewedCodec(plain(v1.SegmentName), plain(v1.DeleteSegmentResponse)),
     ...CHANGING,
   }),

@@ -80,7 +80,7 @@ export interface FailedStatus {
  * is shortened.
  *
  * It sets no `grpc-retry-pushback-ms`. By gRFC A6 that delay replaces the client's backoff, whereas ours is a minimum:
- * a retry policy would use up its five attempts before an election ends.
+ * a retry policy would use up its five attempts before an election ends. The published policy waits a second or more.
  */
 export function errorToStatus(error: RingfoldError): FailedStatus {
   const detail = encodeError(error);

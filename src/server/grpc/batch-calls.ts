@@ -41,11 +41,11 @@ export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironme
   const batch = { dispatcher, logger: environment.logger, clock: environment.clock };
   const bind = <Item>(
     logName: string,
-    { methodName, kind }: Pick<AnyCall, 'methodName' | 'kind'>,
+    { methodName, kind, retry }: Pick<AnyCall, 'methodName' | 'kind' | 'retry'>,
     run: (batch: BatchEnvironment, items: readonly Item[], context: CallContext) => Promise<unknown[]>,
   ) => {
     const monitor = monitorOf(environment.monitoring, 'grpc', { methodName, logName });
-    return unary(environment, { kind, failuresIn }, monitor, (items: Item[], context) =>
+    return unary(environment, { kind, retry, failuresIn }, monitor, (items: Item[], context) =>
       run(batch, items, context),
     );
   };

@@ -22,6 +22,7 @@ import {
 import { meterOf } from './call-meter.js';
 import { CommandOrder } from './command-order.js';
 import type { EncodedRequest } from './encoded-request.js';
+import { refuseUnsafeRetries } from './retried-appends.js';
 
 /** A call of grpc-js, or a `DirectCall`. */
 export interface UnaryCall<Request> extends ServerCall {
@@ -37,7 +38,7 @@ export interface Failure {
 export type Respond = (failure: Failure | null, response?: unknown) => void;
 export type UnaryHandler<Request> = (call: UnaryCall<Request>, respond: Respond) => void;
 
-interface UnaryMethod extends Pick<AnyCall, 'kind' | 'isExempt'> {
+interface UnaryMethod extends Pick<AnyCall, 'kind' | 'retry' | 'isExempt'> {
   /** For a method that carries a list of calls: returns the failure of each, or undefined for a success. */
   failuresIn?(response: unknown): unknown[];
 }
@@ -45,7 +46,7 @@ interface UnaryMethod extends Pick<AnyCall, 'kind' | 'isExempt'> {
 /** A handler that answers with what `answer` returns, or with the status of what it throws. */
 export function unary<Request>(
   environment: CallEnvironment,
-  { kind, isExempt, failuresIn }: UnaryMethod,
+  { kind, retry, isExempt, failuresIn }: UnaryMethod,
   monitor: CallMonitor | undefined,
   answer: Handler<Request>,
 ): UnaryHandler<Request> {
@@ -60,8 +61,9 @@ export function unary<Request>(
       const toDecode = beforeCoding(clock, call.request.sizeBytes);
       if (toDecode !== undefined) await toDecode;
       if (earlier !== undefined || toDecode !== undefined) checkStillWanted(context, clock);
-      const [request, requestBytes] = takeRequest(call);
-      context.trace!.request = request;
+      const [sent, requestBytes] = takeRequest(call);
+      context.trace!.request = sent;
+      const request = retry === 'with_append_id' ? refuseUnsafeRetries(sent, call.metadata) : sent;
       memory.addWorking(requestBytes);
       const buildBytes = buildBytesOf(kind, request);
       // Do not await the answer here, because the next command waits only for this one's start.
