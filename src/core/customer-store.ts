@@ -309,6 +309,8 @@ export interface SubscribeRequest {
   removals?: boolean;
   /** With `removals`: redacted events are reported among them. */
   redactions?: boolean;
+  /** A quiet subscription sends empty steps. Only the gRPC port sets this, and it is not part of the message. */
+  heartbeats?: boolean;
 }
 
 export interface SubscribedEvent {

@@ -7,6 +7,7 @@
 
 import type { ServiceError } from '@grpc/grpc-js';
 import { type AnyCall, type Handler, rowsOf } from '../../api/call.js';
+import type { Calls } from '../../api/calls.js';
 import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../../api/control-calls.js';
 import { CLUSTER_HEADER, CUSTOMER_STORE_SERVICE, OTHER_CLUSTER } from '../../api/customer-store-service.js';
 import { CUSTOMER_STORE_SERVICE_NAME, DATA_CALLS } from '../../api/data-calls.js';
@@ -56,6 +57,8 @@ export interface ControlServer extends GrpcServer {
  */
 export function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
   const { dispatcher, watches, catalog = { clusterId: '' } } = options;
+  const subscribe: Calls['subscribe'] = (request, context) =>
+    dispatcher.calls.subscribe({ ...request, heartbeats: true }, context);
   const plane: Plane = {
     purpose: 'clients',
     serviceName: CUSTOMER_STORE_SERVICE_NAME,
@@ -68,6 +71,7 @@ export function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer>
             bind(call, dispatcher.calls[name] as Handler, environment, 'grpc'),
           ]),
         ),
+        subscribe: bind(DATA_CALLS.subscribe as AnyCall, subscribe as Handler, environment, 'grpc'),
         watchRoutes: bindRoutes(options, environment),
         ...batchHandlers(dispatcher, environment),
         exchange: exchange({ ...environment, dispatcher, watches }),

@@ -45,6 +45,8 @@ import {
 const REVIEW_INTERVAL_MS = 1000;
 /** Time for all owners to answer, when the subscription cannot begin without them. */
 const BEGIN_MAX_MS = 10_000;
+/** Silence after which a heartbeat is due. The next review sends it, so responses are at most about 5 s apart. */
+const HEARTBEAT_DUE_MS = 4_000;
 
 /** Returns the handler of the subscribe call. It also registers the handler that serves other nodes' subscriptions. */
 export function routedSubscribe(
@@ -79,6 +81,7 @@ export class RoutedSubscription {
   private wanted: readonly number[] = [];
   private hasCaughtUp = false;
   private failure: RingfoldError | undefined;
+  #sentAtMs = Number.POSITIVE_INFINITY;
 
   constructor(request: SubscribeRequest, context: CallContext, routes: SubscriptionRoutes) {
     this.request = request;
@@ -106,7 +109,10 @@ export class RoutedSubscription {
     reviews.start();
     try {
       await this.begin();
-      yield* this.merged(end);
+      for await (const step of this.merged(end)) {
+        yield step;
+        this.#sentAtMs = clock.monotonicMs();
+      }
     } catch (thrown) {
       if (!isBehindTruncation(thrown)) throw thrown;
       // Ringfold's clients and the HTTP feed make their own offer, which may be longer.
@@ -229,8 +235,15 @@ export class RoutedSubscription {
         yield this.withoutEvents(true);
         continue;
       }
-      if (!hasTaken) await this.wakeUp.rung();
+      if (this.#isHeartbeatDue) yield this.withoutEvents(false);
+      else if (!hasTaken) await this.wakeUp.rung();
     }
+  }
+
+  /** A heartbeat says that nothing has happened, so none is sent while a partition has no node that serves it. */
+  get #isHeartbeatDue(): boolean {
+    const silentMs = this.routes.clock.monotonicMs() - this.#sentAtMs;
+    return this.request.heartbeats === true && silentMs >= HEARTBEAT_DUE_MS && this.sources.areAllServed;
   }
 
   private withoutEvents(caughtUp: boolean): SubscriptionStep {

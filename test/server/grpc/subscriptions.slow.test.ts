@@ -80,6 +80,7 @@ describe('a subscription', () => {
     expect(new Set(types)).toEqual(new Set(['odd', '']));
     expect(store.calls.at(-1)?.request).toEqual({
       start: { kind: 'beginning' },
+      heartbeats: true,
       partitions: [0, 2],
       aggregateTypes: ['customer'],
       eventTypes: ['odd'],
