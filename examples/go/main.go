@@ -1,4 +1,4 @@
-// Notes appends 90 notes to three customers, and then looks them up.
+// Points lets three customers earn and spend points, and follows their events.
 package main
 
 import (
@@ -8,42 +8,48 @@ import (
 	"os"
 	"time"
 
-	"github.com/google/uuid"
+	pb "points/ringfold/v1"
 )
 
 func main() {
 	if len(os.Args) < 2 {
-		log.Fatal("usage: notes HOST:PORT...")
+		log.Fatal("usage: points HOST:PORT...")
 	}
-	if err := run(os.Args[1:]); err != nil {
-		log.Fatal(err)
+	channel, err := Connect(os.Args[1:])
+	check(err)
+	defer channel.Close()
+	points, ctx := Points{pb.NewCustomerStoreClient(channel)}, context.Background()
+
+	responses := make(chan *pb.SubscribeResponse)
+	go func() { check(points.Follow(ctx, func(response *pb.SubscribeResponse) { responses <- response })) }()
+	<-responses // The subscription now gets every event that follows.
+
+	customerIDs := []string{"ada", "ben", "cleo"}
+	go func() {
+		for round := 0; round < 30; round++ {
+			customerID := customerIDs[round%len(customerIDs)]
+			check(points.Earn(ctx, customerID, 10))
+			check(points.Spend(ctx, customerID, 3))
+			time.Sleep(300 * time.Millisecond) // Leaves you time to kill a node.
+		}
+	}()
+	for spentCount := 0; spentCount < 30; {
+		for _, item := range (<-responses).Events {
+			fmt.Printf("%s %d: %s %s\n", item.Event.CustomerId, item.Event.Revision, item.Event.Type, item.Event.Data)
+			if item.Event.Type == "spent" {
+				spentCount++
+			}
+		}
+	}
+	for _, customerID := range customerIDs {
+		state, _, err := points.Get(ctx, customerID)
+		check(err)
+		fmt.Printf("%s has %d points\n", customerID, state.Balance)
 	}
 }
 
-func run(addresses []string) error {
-	cluster, err := Connect(addresses)
+func check(err error) {
 	if err != nil {
-		return err
+		log.Fatal(err)
 	}
-	defer cluster.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
-	defer cancel()
-
-	ids := []string{"ada", "ben", "cleo"}
-	for i := 0; i < 90; i++ {
-		note := map[string]string{"text": fmt.Sprint("note ", i)}
-		if err := cluster.Append(ctx, uuid.New(), ids[i%len(ids)], "note-added", note); err != nil {
-			return err
-		}
-		time.Sleep(100 * time.Millisecond) // Leaves you time to kill a node.
-	}
-
-	customers, err := cluster.GetMany(ctx, ids)
-	if err != nil {
-		return err
-	}
-	for _, id := range ids {
-		fmt.Printf("%s has %d notes\n", id, customers[id].Notes.Count)
-	}
-	return nil
 }

@@ -7,7 +7,6 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
-import { collect } from '../support/collect.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { hasProgram } from '../support/not-tested.js';
@@ -16,10 +15,10 @@ import { TcpProxy } from '../support/tcp-proxy.js';
 import { waitUntil } from '../support/wait-until.js';
 import { codeBlocks, ROOT } from './markdown.js';
 
-const EXAMPLE = join(ROOT, 'examples/go');
 const DEBIAN_GO_PACKAGES = '/usr/share/gocode';
 /** The first build compiles gRPC. */
 const BUILD_MS_MAX = 600_000;
+const RESUME_MS_MAX = 15_000;
 
 const run = promisify(execFile);
 const shown = (wanted: string) =>
@@ -34,58 +33,101 @@ describe.runIf(hasProgram('go', 'version') && hasProgram('protoc-gen-go-grpc'))(
   // Debian's packages stand in for the README's `go install` and `go mod`, which need the network.
   beforeAll(async () => {
     root = mkdtempSync(join(tmpdir(), 'ringfold-go-'));
-    cwd = join(root, 'src/notes');
-    cpSync(EXAMPLE, cwd, { recursive: true });
+    cwd = join(root, 'src/points');
     cpSync(join(ROOT, 'test/docs/go-example_test.go'), join(cwd, 'example_test.go'));
     symlinkSync(ROOT, join(root, 'src/ringfold'));
-    const [generate] = /^protoc .*/m.exec(shown('sh').join(''))!;
     const env = {
       ...process.env,
       GO111MODULE: 'off',
       CGO_ENABLED: '0',
       GOPATH: `${root}:${DEBIAN_GO_PACKAGES}`,
     };
-    const script = `${generate} ringfold/v1/cluster_admin.proto && go build && go test -c -vet=off`;
-    await run('sh', ['-c', script], { cwd, env });
+    const script = `
+      ringfold() { node ../ringfold/dist/main.js "$@"; }
+      npx() { PATH="../ringfold/node_modules/.bin:$PATH" "$@"; }
+      ${shown('sh')[1]}
+      protoc -I ../ringfold/proto --go_out=. --go-grpc_out=. ringfold/v1/cluster_admin.proto
+      go build
+      go test -c -vet=off`;
+    await run('sh', ['-ec', script], { cwd, env });
   }, BUILD_MS_MAX);
   afterAll(() => rmSync(root, { recursive: true }));
 
-  it('stores each note once, although its node is killed between storing a note and answering', async () => {
-    const [victim, ...others] = (await LocalCluster.start(3)).nodes;
-    const notesOf = async (id: string) => (await collect(others[0]!.client.read(id))).map(({ data }) => data);
-    const proxy = await TcpProxy.open(() => victim!.process.address);
+  const startCluster = (count: number) =>
+    LocalCluster.start(count, { args: ['--model', join(cwd, 'points.ts')] });
+
+  function startProgram(addresses: readonly string[]) {
+    const ended = run('./points', addresses, { cwd, env: { GRPC_GO_RETRY: 'on' } });
+    onTestFinished(() => void ended.child.kill());
+    let output = '';
+    ended.child.stdout!.on('data', (text) => (output += text));
+    return {
+      prints: (text: string) =>
+        Promise.race([ended, waitUntil(() => output.includes(text), `it prints ${text}`)]),
+      /** Checks that each event was stored and printed once. Returns the log. */
+      async succeeds(): Promise<string> {
+        const { stdout, stderr } = await ended;
+        expect(stdout.endsWith(shown('text')[0]!), stdout).toBe(true);
+        for (const id of ['ada', 'ben', 'cleo'])
+          expect(stdout.match(new RegExp(`^${id} \\d+: \\w+`, 'gm'))).toEqual(
+            Array.from({ length: 20 }, (_, at) => `${id} ${at}: ${at % 2 === 0 ? 'earned' : 'spent'}`),
+          );
+        return stderr;
+      },
+    };
+  }
+
+  async function runExample(name: string, address: string): Promise<string> {
+    const ended = run('./points.test', ['-test.v', '-test.run', name], { cwd, env: { ADDRESS: address } });
+    return (await ended.catch((failure) => failure)).stdout;
+  }
+
+  it.for(['SIGKILL', 'SIGSTOP'] as const)(
+    "goes on after a %s of its subscription's node",
+    async (signal, { annotate }) => {
+      const { nodes } = await startCluster(3);
+      const program = startProgram(nodes.map(({ process }) => process.address));
+      await program.prints('cleo 1: spent');
+      const counts = await Promise.all(nodes.map((node) => node.metric('ringfold_subscriptions_open')));
+      const victim = nodes[counts.indexOf(1)]!;
+
+      const startedAtMs = performance.now();
+      if (signal === 'SIGKILL') await victim.kill();
+      else process.kill(victim.process.pid, signal);
+      const { client } = nodes.find((node) => node !== victim)!;
+      await client.append('dan', { type: 'earned', data: { amount: 1 } }, { aggregate: 'points' });
+      await program.prints('dan 0: earned');
+      const resumedMs = performance.now() - startedAtMs;
+      await annotate(`resumed after ${(resumedMs / 1000).toFixed(1)} s`);
+      expect(resumedMs).toBeLessThan(RESUME_MS_MAX);
+      expect(await program.succeeds()).toContain('resuming the subscription');
+    },
+  );
+
+  it('stores an event once if its answer is lost, and resumes a silent subscription', async () => {
+    const [node] = (await startCluster(1)).nodes;
+    const proxy = await TcpProxy.open(() => node!.process.address);
     onTestFinished(() => proxy.close());
-    // This is Ada's second note. The node receives all of it.
-    void proxy.silenceAt('"note 3"', 0);
-
-    const program = run('./notes', [proxy.address, ...others.map(({ process }) => process.address)], { cwd });
-    onTestFinished(() => void program.child.kill());
-    await waitUntil(async () => (await notesOf('ada')).length >= 2, 'the unanswered note is stored');
-    expect(proxy.silencedCount).toBe(1);
-    await victim!.kill('SIGKILL');
-
-    const { stdout, stderr } = await program;
-    expect(stderr).toContain(`${proxy.address} failed`);
-    expect([stdout]).toEqual(shown('text'));
-    for (const [first, id] of ['ada', 'ben', 'cleo'].entries())
-      expect(await notesOf(id)).toEqual(
-        Array.from({ length: 30 }, (_, at) => ({ text: `note ${first + 3 * at}` })),
-      );
+    // The node receives all of this append, and the connection then stays silent.
+    void proxy.silenceAt('{"amount":3}', 0);
+    const program = startProgram([proxy.address]);
+    await waitUntil(() => proxy.silencedCount === 1, 'the connection is silent');
+    expect(await program.succeeds()).toContain('resuming the subscription after: rpc error: code = Canceled');
   });
 
-  it('reads the standard error details, and the errors in a batch', async () => {
-    let flakyLookups = 0;
+  it('never spends a point twice', async () => {
+    const [node] = (await startCluster(1)).nodes;
+    expect(await runExample('Spend', node!.process.address)).toContain('--- PASS: ExamplePoints_Spend');
+  });
+
+  it('reads the standard error details', async () => {
     const get = async ({ customerId }: { customerId: string }) => {
-      if (customerId === 'busy' || (customerId === 'flaky' && flakyLookups++ === 0))
+      if (customerId === 'busy')
         throw new RingfoldError('RESOURCE_EXHAUSTED', '100 % busy', {
           retryAfterMs: 1250,
           details: { limit: 5 },
         });
-      if (customerId === 'broken')
-        throw new RingfoldError('FOLD_FAILED', 'я'.repeat(9000), { details: { cause: 'я'.repeat(9000) } });
-      if (customerId === 'nobody') return { status: 'not_found', sessionToken: '' };
-      const state = Buffer.from('{"notes":{"count":7}}');
-      return { status: 'found', state, revision: 6, stateVersion: 1, recordedAtMs: 0, sessionToken: '' };
+      throw new RingfoldError('FOLD_FAILED', 'я'.repeat(9000), { details: { cause: 'я'.repeat(9000) } });
     };
     const dispatcher = dispatcherOf({ get });
     const server = await startGrpcServer({
@@ -95,9 +137,8 @@ describe.runIf(hasProgram('go', 'version') && hasProgram('protoc-gen-go-grpc'))(
       logger: silentLogger,
     });
     onTestFinished(() => server.close(0));
-    const outcome = await run('./notes.test', { cwd, env: { ADDRESS: server.address } }).catch(
-      (failure) => failure,
+    expect(await runExample('standardDetails', server.address)).toContain(
+      '--- PASS: Example_standardDetails',
     );
-    expect(outcome.stdout).toBe('PASS\n');
   });
 });
