@@ -75,9 +75,10 @@ export type Effect = 'none' | 'idempotent' | 'not_idempotent';
 
 export interface CallMetric<Response> {
   /** The metric's name, which several calls may share. service/call-meters.ts defines the series for each name. */
-  readonly name: 'appends' | 'lookups' | 'valueLookups' | 'removes' | 'reads' | 'subscriptions';
+  readonly name: 'lookups' | 'valueLookups' | 'removes' | 'reads' | 'subscriptions';
   /** The `result` label of a single answer. Default: the metric's first label. */
   result?(response: Response): string;
+  /** The events in one response of a stream. */
   eventCount?(response: Response): number;
 }
 

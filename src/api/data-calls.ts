@@ -68,11 +68,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     route: WRITE_AT_OWNER,
     right: (caller, { aggregateType, events }) => caller.needToAppend(aggregateType, events),
     rightToSend: (caller) => caller.needAny('append'),
-    metric: {
-      name: 'appends',
-      result: appendResult,
-      eventCount: (result) => (result.repeated ? 0 : eventsIn(result)),
-    },
     exchangeField: 4,
   }),
 
@@ -96,11 +91,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     route: WRITE_AT_OWNER,
     right: (caller, request) => caller.needToWrite(request),
     rightToSend: (caller) => caller.needAnyWrite(),
-    metric: {
-      name: 'appends',
-      result: appendResult,
-      eventCount: ({ repeated, streams }) => (repeated ? 0 : sum(streams, eventsIn)),
-    },
     exchangeField: 9,
   }),
 
@@ -326,14 +316,6 @@ function streamRead(name: string) {
     { customerId, aggregateType: aggregate }: { customerId: string; aggregateType: string },
     { isSearch }: CallContext & Partial<SearchContext>,
   ): LoggedRead => (isSearch ? ['search', { aggregate }] : [name, { customerId, aggregate }]);
-}
-
-function appendResult({ repeated }: { repeated: boolean }): string {
-  return repeated ? 'repeated' : 'appended';
-}
-
-function eventsIn({ firstRevision, lastRevision }: { firstRevision: number; lastRevision: number }): number {
-  return lastRevision - firstRevision + 1;
 }
 
 function sum<Item>(items: readonly Item[], amountOf: (item: Item) => number): number {

@@ -1,6 +1,7 @@
 import { SICKNESS_CAUSES } from '../core/sickness.js';
 import type { MetricDefinition } from './metrics.js';
 
+const AGGREGATE = { aggregate: 'name in the model, or `(others)`' };
 const CONSUMER = { consumer: 'name, or `(others)` after the first 100' };
 /** Histogram buckets for reads. A lookup takes a few microseconds from memory, and about a hundred from disk. */
 const LOOKUP_SECONDS = [
@@ -135,6 +136,7 @@ export const NODE_METRICS = {
   },
 
   appends: counter('ringfold_appends_total', 'Completed appends and value writes, by result.', {
+    ...AGGREGATE,
     result: `\`appended\`, \`repeated\` (known append id), or ${ERROR_CODE}`,
   }),
   appendSeconds: histogram(
@@ -142,7 +144,7 @@ export const NODE_METRICS = {
     'Time from the arrival of an append to its answer.',
     WRITE_SECONDS,
   ),
-  appendedEvents: counter('ringfold_appended_events_total', 'Events appended.'),
+  appendedEvents: counter('ringfold_appended_events_total', 'Events appended.', AGGREGATE),
   trackingRequests: counter('ringfold_tracking_requests_total', 'Requests to the tracking port, by status.', {
     status: 'HTTP status',
   }),

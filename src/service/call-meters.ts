@@ -6,7 +6,7 @@ import type { Counter, Gauge, Histogram, MetricDefinition, Metrics } from '../po
 import { NODE_METRICS as M } from '../ports/node-metrics.js';
 
 /** The series behind one metric of the table of calls. */
-interface Series {
+export interface Series {
   readonly counts: MetricDefinition<'counter', 'result'>;
   /** The labels of success. They exist from the start, so that a rate over them is defined. */
   readonly results: readonly [string, ...string[]];
@@ -16,12 +16,6 @@ interface Series {
 }
 
 const SERIES: Record<CallMetric<unknown>['name'], Series> = {
-  appends: {
-    counts: M.appends,
-    results: ['appended', 'repeated'],
-    seconds: M.appendSeconds,
-    events: M.appendedEvents,
-  },
   lookups: {
     counts: M.lookups,
     results: ['found', 'not_found', 'removed', 'not_modified'],
@@ -44,8 +38,8 @@ const SERIES: Record<CallMetric<unknown>['name'], Series> = {
 };
 
 /**
- * Meters the store's appends, lookups and reads, also when they are steps of another call. It neither changes nor delays
- * an answer. server/call-monitor.ts counts the calls that callers make.
+ * Meters the store's lookups, reads and removals, also when they are steps of another call. It neither changes nor delays
+ * an answer. append-meters.ts counts appends, and server/call-monitor.ts the calls that callers make.
  */
 export class CallMeters {
   private readonly clock: Clock;
@@ -98,7 +92,6 @@ class MeteredReply implements Reply<unknown> {
   resolve(response: unknown): void {
     const { metric, meter, clock } = this.metering;
     meter.ended(metric.result?.(response) ?? meter.success, clock.monotonicMs() - this.startedAtMs);
-    if (metric.eventCount !== undefined) meter.events?.add(metric.eventCount(response));
     this.reply.resolve(response);
   }
 
@@ -135,24 +128,27 @@ function meteredStream(next: Handler, { metric, meter, clock }: Metering): Handl
   };
 }
 
-class Meter {
+export class Meter {
   /** The default `result` label of a successful call. */
   readonly success: string;
   readonly events: Counter | undefined;
   private readonly metrics: Metrics;
   private readonly counts: Series['counts'];
+  private readonly labels: object;
   private readonly seconds: Histogram | undefined;
   private readonly open: Gauge | undefined;
   private openCount = 0;
   /** The counter of an error code is made when the code first occurs. Most never do. */
   private readonly counters = new Map<string, Counter>();
 
-  constructor(metrics: Metrics, { counts, results, seconds, events, open }: Series) {
+  /** @param labels further labels of the counters */
+  constructor(metrics: Metrics, { counts, results, seconds, events, open }: Series, labels = {}) {
+    this.labels = labels;
     this.success = results[0];
     this.metrics = metrics;
     this.counts = counts;
     this.seconds = seconds && metrics.histogram(seconds);
-    this.events = events && metrics.counter(events);
+    this.events = events && metrics.counter<string>(events, labels);
     this.open = open && metrics.gauge(open);
     this.open?.set(0);
     for (const result of results) this.counterOf(result);
@@ -171,7 +167,7 @@ class Meter {
   private counterOf(result: string): Counter {
     const known = this.counters.get(result);
     if (known !== undefined) return known;
-    const counter = this.metrics.counter(this.counts, { result });
+    const counter = this.metrics.counter(this.counts, { ...this.labels, result });
     this.counters.set(result, counter);
     return counter;
   }

@@ -15,6 +15,7 @@ import { ReturnedReply, relay } from '../lib/async/reply.js';
 import type { ClusterTime } from '../ports/cluster-time.js';
 import type { CallGate, Catalog } from '../ports/engine.js';
 import type { ReadLog } from '../ports/read-log.js';
+import type { AppendMeters } from './append-meters.js';
 import type { CallMeters } from './call-meters.js';
 import type { Fallback, Router } from './routing/router.js';
 
@@ -40,6 +41,7 @@ type Levels = Pick<Catalog, 'featureLevel' | 'requireLevel'>;
 export interface Steps {
   readonly access: AccessControl | undefined;
   readonly meters: CallMeters | undefined;
+  readonly appendMeters?: AppendMeters;
   /** Knows the cluster's feature level, for the `needs` of calls. */
   readonly catalog: Levels | undefined;
   /** Holds calls back while a starting node compares its clock with those of the others. */
@@ -61,12 +63,15 @@ export class Dispatcher {
   /** The calls with a single answer, which they pass to a `Reply`. For ports that take many calls at once. */
   readonly submit: SubmitsOf<typeof CALLS>;
 
-  constructor(handlers: Handlers, { access, meters, catalog, clock, admission, router, fallback }: Steps) {
+  constructor(handlers: Handlers, steps: Steps) {
+    const { access, meters, appendMeters, catalog, clock, admission, router, fallback } = steps;
     const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
       const local = this.#localSubmitOf(handlers[name] as Handler | Submitter | Composite);
       const routed = router?.route(call, local, fallback) ?? local;
       const supported = withNeeds(call, catalog, afterStart(call, clock, admission, routed));
-      return meters?.meter(call, supported) ?? supported;
+      const counted =
+        ((name === 'append' || name === 'write') && appendMeters?.meter(supported)) || supported;
+      return meters?.meter(call, counted) ?? counted;
     });
     const unchecked = forEachCall(ROWS, (name, call) => {
       if (!call.responseStream) return handlerOf(submits[name]);

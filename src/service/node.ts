@@ -47,6 +47,7 @@ import { Ticker } from '../ports/ticker.js';
 import { AccountGate } from './access/account-gate.js';
 import { NodeAccounts } from './access/node-accounts.js';
 import { NodeSessions } from './access/node-sessions.js';
+import { AppendMeters } from './append-meters.js';
 import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
@@ -171,6 +172,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   private readonly tickers: readonly Ticker[];
   /** What the engine shows the cluster before the node becomes a member. */
   readonly #declaration: ModelDeclaration;
+  readonly #appendMeters: AppendMeters;
   readonly #served = { reads: 0, writes: 0 };
   private readonly stopping = new AbortController();
   private isHandingOver = false;
@@ -464,9 +466,11 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       clock,
       this.slowRequests,
     );
+    this.#appendMeters = new AppendMeters(clock);
     const routed = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
+      appendMeters: this.#appendMeters,
       catalog,
       clock: engine.clock,
       admission,
@@ -495,6 +499,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
   dispatcher(steps: Pick<Steps, 'access' | 'meters'>): Dispatcher {
     return new Dispatcher(this.handlers, {
       ...steps,
+      appendMeters: this.#appendMeters,
       catalog: this.engine.catalog,
       clock: this.engine.clock,
       admission: this.admission,
@@ -566,6 +571,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
     metrics.onScrape((report) => reportNode(report, this.numbers()));
     metrics.onScrape((report) => this.features.scrape(report));
     this.engine.meter(metrics);
+    this.#appendMeters.start(metrics, this.parts.model);
   }
 
   private numbers(): NodeNumbers {

@@ -85,7 +85,7 @@ function bare(server: MetricsServer): { socket: Socket; answer: Promise<string> 
 describe('/metrics', () => {
   it('is what Prometheus reads, and as of now', async () => {
     const { server, metrics } = await open();
-    const appended = metrics.counter(NODE_METRICS.appendedEvents);
+    const appended = metrics.counter(NODE_METRICS.readEvents);
     appended.add(5);
     const answer = await call(server, '/metrics');
     expect(answer.status).toBe(200);
@@ -94,7 +94,7 @@ describe('/metrics', () => {
     for (const { name } of NODE_METRIC_DEFINITIONS) expect(shown.has(name), name).toBe(true);
     expect(shown.has('process_cpu_seconds_total')).toBe(true);
     appended.add(2);
-    expect(sampleOf((await call(server, '/metrics?x=1')).text, 'ringfold_appended_events_total')).toBe(7);
+    expect(sampleOf((await call(server, '/metrics?x=1')).text, 'ringfold_read_events_total')).toBe(7);
   });
 
   it('is made once for all who ask meanwhile', async () => {
@@ -324,7 +324,7 @@ describe('a node', () => {
     await expect.poll(scrape).toContain('consumer="billing"');
     const readings = Array.from({ length: 100 }, () => ({ type: 'measured', data: { value: 1, note: '' } }));
     for (let count = 0; count < 3; count++) await client.append('ada', readings, { aggregate: 'meter' });
-    await expect.poll(scrape).toContain('aggregate="meter"');
+    await expect.poll(scrape).toContain('name="billing",aggregate="meter"');
     const shown = parseExposition(await scrape());
     // The metrics of certificates have no samples without TLS.
     const pem = (name: string) => join(import.meta.dirname, `../support/certificates/${name}.pem`);

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { AppendRequest, GetRequest, GetResult, ReadRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { customerModel } from '../../src/core/model/index.js';
 import { utf8Bytes } from '../../src/lib/binary/bytes.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
+import { AppendMeters } from '../../src/service/append-meters.js';
 import { CallMeters } from '../../src/service/call-meters.js';
 import { sampleOf } from '../support/exposition.js';
 import { FakeCustomerStore, failing } from '../support/fake-customer-store.js';
@@ -12,6 +14,7 @@ import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 
 const event = { type: 'Happened', data: utf8Bytes('{}'), metadata: new Uint8Array() };
+const aggregate = 'customer';
 let appendCount = 0;
 
 function appending(eventCount: number): AppendRequest {
@@ -41,7 +44,9 @@ function open() {
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
   const store = new FakeCustomerStore();
   const clock = new ManualClock();
-  const metered = dispatcherOf(store, { meters: new CallMeters(metrics, clock) }).calls;
+  const appendMeters = new AppendMeters(clock);
+  appendMeters.start(metrics, customerModel);
+  const metered = dispatcherOf(store, { meters: new CallMeters(metrics, clock), appendMeters }).calls;
   const shown = async (name: string, labels: Record<string, string> = {}) =>
     sampleOf(await metrics.text(), name, labels);
   /** Each operation of the store takes so long. */
@@ -62,18 +67,18 @@ describe('appends', () => {
     expect(await metered.append(request, anyCall)).toEqual({ ...first, repeated: true });
     store.before = failing('append', 1, unavailable);
     await expect(metered.append(appending(1), anyCall)).rejects.toThrow('not now');
-    expect(await shown('ringfold_appends_total', { result: 'appended' })).toBe(1);
-    expect(await shown('ringfold_appends_total', { result: 'repeated' })).toBe(1);
-    expect(await shown('ringfold_appends_total', { result: 'UNAVAILABLE' })).toBe(1);
+    expect(await shown('ringfold_appends_total', { aggregate, result: 'appended' })).toBe(1);
+    expect(await shown('ringfold_appends_total', { aggregate, result: 'repeated' })).toBe(1);
+    expect(await shown('ringfold_appends_total', { aggregate, result: 'UNAVAILABLE' })).toBe(1);
     // What was repeated has added nothing.
-    expect(await shown('ringfold_appended_events_total')).toBe(4);
+    expect(await shown('ringfold_appended_events_total', { aggregate })).toBe(4);
     expect(await shown('ringfold_append_duration_seconds_count')).toBe(3);
     expect(await shown('ringfold_append_duration_seconds_sum')).toBeCloseTo(0.006, 9);
   });
 
   it('are shown as none before the first', async () => {
     const { shown } = open();
-    expect(await shown('ringfold_appends_total', { result: 'appended' })).toBe(0);
+    expect(await shown('ringfold_appends_total', { aggregate, result: 'appended' })).toBe(0);
     expect(await shown('ringfold_append_duration_seconds_count')).toBe(0);
   });
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
+import { customerModel } from '../../src/core/model/index.js';
 import { commitMeter } from '../../src/engines/engine-metrics.js';
 import { type RaftNumbers, reportRaft } from '../../src/engines/raft/raft-metrics.js';
 import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
@@ -11,6 +12,7 @@ import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import { CallMonitor } from '../../src/server/call-monitor.js';
 import { ConnectionBudget } from '../../src/server/connection-budget.js';
+import { AppendMeters } from '../../src/service/append-meters.js';
 import { CallMeters } from '../../src/service/call-meters.js';
 import { LongTurns } from '../../src/service/long-turns.js';
 import { type NodeNumbers, reportNode } from '../../src/service/report-metrics.js';
@@ -131,6 +133,7 @@ describe('the table of metrics', () => {
   it('is shown in full, and every metric has a value when every part is there', async () => {
     const metrics = open();
     new CallMeters(metrics, new ManualClock());
+    new AppendMeters(new ManualClock()).start(metrics, customerModel);
     const clock = new ManualClock();
     const slowRequests = new SlowRequests(clock, silentLogger, 100);
     new CallMonitor({ metrics, clock, slowRequests }, 'grpc', { methodName: 'Get' }).endUntimed(undefined);
