@@ -267,7 +267,7 @@ export const FURTHER_GUARDS: Files = {
     'features/tracking/steps',
     'service/queries/scale-counts',
   ],
-  'Each client and the command line can make every call': ['service/entrances'],
+  'Each client and the command line can make every call': ['service/entrances', 'clients/python'],
   'The store opens without the shop': ['service/without-features'],
   "The README's model works": ['core/model/readme-aggregate'],
 };

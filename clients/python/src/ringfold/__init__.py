@@ -1,5 +1,6 @@
-"""The asyncio client of Ringfold, an event-sourced customer datastore. Start with `connect`."""
+"""The client of Ringfold, an event-sourced customer datastore. Start with `connect` or `connect_blocking`."""
 
+from ._blocking import BlockingClient, BlockingSegments, BlockingValues, connect_blocking
 from ._client import Client, connect
 from ._erasure import ErasureReceipt, NodeErasure, RedactResult
 from ._errors import ConflictError, RingfoldError
@@ -54,6 +55,9 @@ __all__ = [
     "Append",
     "AppendResult",
     "Batch",
+    "BlockingClient",
+    "BlockingSegments",
+    "BlockingValues",
     "Client",
     "Condition",
     "ConflictError",
@@ -105,5 +109,6 @@ __all__ = [
     "Values",
     "WriteResult",
     "connect",
+    "connect_blocking",
     "customer_digest",
 ]

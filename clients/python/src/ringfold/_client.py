@@ -164,6 +164,7 @@ class Client:
 
     async def identify(
         self,
+        /,
         customer_id: str | None = None,
         *,
         guest: bool = False,
@@ -196,6 +197,7 @@ class Client:
 
     async def person(
         self,
+        /,
         customer_id: str | None = None,
         *,
         aggregate: str = "customer",
@@ -250,7 +252,7 @@ class Client:
         return reports.report_result(answer.report)
 
     async def orders(
-        self, customer_id: str | None = None, *, timeout: float | None = None, **identifier: str | None
+        self, /, customer_id: str | None = None, *, timeout: float | None = None, **identifier: str | None
     ) -> list[Order]:
         """Lists the orders of a person, newest first. `timeout` applies to each 1,000 orders."""
         request = reports.orders_request(customer_id, identifier)

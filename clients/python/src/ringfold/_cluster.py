@@ -78,6 +78,9 @@ class Cluster:
             for keeper in keepers:
                 keeper.cancel()
         await asyncio.gather(*keepers, return_exceptions=True)
+        # Their tracebacks refer to channels, and a process can fork only when it has none.
+        self._keepers.clear()
+        self._failures.clear()
         # A thread of grpcio reports the end of cancelled calls, and logs errors if the event loop is closed
         # by then. It offers no way to wait for that.
         await asyncio.sleep(_DRAIN_SECONDS)
