@@ -91,7 +91,8 @@ function addedState(where: string, state: unknown, initial: JsonObject): ZodObje
   const schema = objectSchemaOf(zodSchema(where, state, 'state'));
   if (schema === undefined)
     throw invalidModel(where, 'state must be a z.object({ … }) with the fields of initial');
-  const [field] = new Set(Object.keys(schema.shape)).symmetricDifference(new Set(Object.keys(initial)));
+  const isInBoth = (field: string) => Object.hasOwn(schema.shape, field) && Object.hasOwn(initial, field);
+  const field = Object.keys({ ...schema.shape, ...initial }).find((one) => !isInBoth(one));
   if (field === undefined) return schema;
   throw invalidModel(
     where,
