@@ -74,3 +74,15 @@ client.append("forked", ringfold.Event("tagged", {"tag": "x"}))
 print(next(event.customer_id for batch in batches for event in batch.events))
 """
         self.assertRegex(output_of(program), f"^{FORKED}{FORKED}forked\n$")
+
+    def test_a_fork_without_the_hooks_of_python_is_named(self) -> None:
+        program = """
+import ctypes
+with connect() as check:
+    look_up(check)
+if (child := ctypes.PyDLL(None).fork()) == 0:
+    look_up(client)
+    os._exit(0)
+os.waitpid(child, 0)
+"""
+        self.assertRegex(output_of(program), f"^None\n{FORKED}$")

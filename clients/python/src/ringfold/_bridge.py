@@ -32,33 +32,31 @@ class _LoopThread(threading.Thread):
     def __init__(self) -> None:
         super().__init__(name="ringfold", daemon=True)
         _refuse_green_threads()
-        self.loop = asyncio.new_event_loop()
-        # An event loop refers to its tasks only weakly.
-        self._tasks: set[asyncio.Task[object]] = set()
+        self._loop = asyncio.new_event_loop()
+        self._tasks: dict[_Job[object], asyncio.Future[object]] = {}
         self.start()
 
     def run(self) -> None:
-        self.loop.run_forever()
+        self._loop.run_forever()
 
     def is_running(self) -> bool:
         """The thread does not exist in a forked process, and Python freezes it at the very end."""
-        return self is _LoopThread.current and not sys.is_finalizing()
+        return self is _LoopThread.current and not fork.has_inherited_channels() and not sys.is_finalizing()
 
-    def spawn(self, job: _Job[object]) -> Callable[[], None]:
-        """Returns a function that cancels the job. Neither waits, so finalizers may use them."""
-        tasks: list[asyncio.Task[object]] = []
+    def spawn(self, job: _Job[object]) -> None:
+        """It does not wait, so finalizers may call it."""
+        self._soon(self._begin, job)
 
-        def begin() -> None:
-            tasks.append(task := asyncio.ensure_future(job()))
-            self._tasks.add(task)
-            task.add_done_callback(self._tasks.discard)
+    def cancel(self, job: _Job[object]) -> None:
+        self._soon(lambda: job in self._tasks and self._tasks[job].cancel())
 
-        self.soon(begin)
-        return partial(self.soon, lambda: tasks[0].cancel())
+    def _begin(self, job: _Job[object]) -> None:
+        self._tasks[job] = task = asyncio.ensure_future(job())
+        task.add_done_callback(lambda _: self._tasks.pop(job))
 
-    def soon(self, callback: Callable[[], object]) -> None:
+    def _soon(self, callback: Callable[..., object], *args: object) -> None:
         if self.is_running():
-            self.loop.call_soon_threadsafe(callback)
+            self._loop.call_soon_threadsafe(callback, *args)
 
 
 class Bridge:
@@ -79,13 +77,13 @@ class Bridge:
             except BaseException as error:
                 messages.put((None, error))
 
-        cancel = thread.spawn(work)
         try:
+            thread.spawn(work)
             while callable(message := messages.get()):
                 message()
                 fork.check_not_forked()
         except BaseException:
-            cancel()
+            thread.cancel(work)
             raise
         result: _Result
         result, failure = message

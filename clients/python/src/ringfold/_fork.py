@@ -21,12 +21,13 @@ _GRPC_THREAD = re.compile("_poll_wrapper|event_engine|grpc_|lifeguard")
 
 _users: WeakSet[object] = WeakSet()
 _may_be_running = False
-_has_inherited_channels = False
+_started_in = os.getpid()
 
 
 def track(user: object) -> None:
     """`user` is a channel, or a client that is about to make one."""
-    global _may_be_running
+    global _may_be_running, _started_in
+    _started_in = os.getpid()
     _users.add(user)
     _may_be_running = True
 
@@ -36,16 +37,17 @@ def untrack(user: object) -> None:
 
 
 def has_inherited_channels() -> bool:
-    return _has_inherited_channels
+    # It compares process ids, because a server written in C, such as uWSGI, forks without Python's hooks.
+    return (_may_be_running or bool(_users)) and _started_in != os.getpid()
 
 
 def check_not_forked() -> None:
-    if _has_inherited_channels:
+    if has_inherited_channels():
         raise RingfoldError(
             "INVALID_CONFIGURATION",
             "this process was forked while a client was connected, and gRPC does not survive a fork. "
             "Make the first call after the fork, or close the client that made calls before it. "
-            "Or run gunicorn without --preload, and multiprocessing with the 'spawn' method",
+            "Or run gunicorn without --preload, uWSGI with --lazy-apps, and multiprocessing with 'spawn'",
         )
 
 
@@ -60,6 +62,8 @@ def _is_running() -> bool:
 
 def _before_fork() -> None:
     global _may_be_running
+    if has_inherited_channels():
+        return
     # grpcio begins to stop when its last object is collected, and finishes in the background.
     deadline = time.monotonic() + STOP_SECONDS_MAX
     while _may_be_running and _is_running():
@@ -70,10 +74,5 @@ def _before_fork() -> None:
     _may_be_running = False
 
 
-def _after_fork_in_child() -> None:
-    global _has_inherited_channels
-    _has_inherited_channels = _has_inherited_channels or _may_be_running or bool(_users)
-
-
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(before=_before_fork, after_in_child=_after_fork_in_child)
+    os.register_at_fork(before=_before_fork)
