@@ -3,7 +3,7 @@
 import asyncio
 import os
 from collections.abc import AsyncGenerator, Awaitable
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 from datetime import UTC, datetime
 from unittest import IsolatedAsyncioTestCase
 from uuid import uuid4
@@ -51,6 +51,17 @@ class Answered(WithNode):
         tags = asyncio.create_task(tags_until_last(self.client.subscribe()))
         await self.client.append(self.who, tagged("last"))
         self.assertEqual(await tags, ["last"])
+
+    async def test_hides_heartbeats(self) -> None:
+        checkpoints: list[str] = []
+        with suppress(TimeoutError):
+            # A node sends one after about 5 seconds.
+            async with asyncio.timeout(7):
+                async for batch in self.client.subscribe():
+                    if batch.caught_up or checkpoints:
+                        checkpoints.append(batch.checkpoint)
+        self.assertTrue(checkpoints)
+        self.assertEqual(len(checkpoints), len(set(checkpoints)))
 
     async def test_a_refusal_reaches_only_the_iteration(self) -> None:
         too_many = [f"type-{number}" for number in range(5000)]

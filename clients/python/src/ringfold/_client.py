@@ -472,13 +472,17 @@ class Client:
             as_stored=as_stored,
         )
         was_caught_up = False
+        delivered: str | None = None
         stream = self._calls.stream("Subscribe", request, None, timeout, math.inf)
         try:
             async with aclosing(stream) as responses:
                 async for response in responses:
                     step = pb.SubscribeResponse.FromString(response)
-                    request.checkpoint = step.checkpoint
-                    yield results.batch(step, step.caught_up and not was_caught_up)
+                    batch = results.batch(step, step.caught_up and not was_caught_up)
+                    # A node's heartbeat only repeats the checkpoint.
+                    if batch.events or batch.removals or batch.caught_up or batch.checkpoint != delivered:
+                        request.checkpoint = delivered = batch.checkpoint
+                        yield batch
                     was_caught_up |= step.caught_up
         except RingfoldError as error:
             # A node cannot offer a long checkpoint, because an error has limited room.
