@@ -8,6 +8,7 @@ import type { AuthContext, CallMetadata, ConnectedCall } from './call-context.js
 import { CHUNK_OVERHEAD_BYTES, type Meter, PREFIX_BYTES } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 import type { Failure, UnaryCall, UnaryHandler } from './unary.js';
+import { endWithOk } from './whole-answer.js';
 
 export interface DirectMethod {
   readonly definition: ServiceDefinition[string];
@@ -25,7 +26,6 @@ export interface DirectConnection {
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc+proto' };
 const ANSWER_HEADERS = { ...HEADERS, 'grpc-accept-encoding': 'identity,deflate,gzip' };
-const OK_TRAILERS = { 'grpc-status': '0', 'grpc-message': 'OK' };
 /** Node.js adds a missing `endStream` to its copy of these options, which takes V8 several microseconds. */
 const WITH_TRAILERS = { endStream: false, waitForTrailers: true, sendDate: false };
 const WITHOUT_BODY = { endStream: true, sendDate: false };
@@ -171,7 +171,7 @@ export class DirectCall implements UnaryCall<unknown>, CallMetadata, ConnectedCa
       return;
     }
     this.#stream.respond(ANSWER_HEADERS, WITH_TRAILERS);
-    this.#stream.on('wantTrailers', sendOk).end(message);
+    endWithOk(this.#stream, message);
     this.#end();
   }
 
@@ -211,10 +211,6 @@ function withPrefix(message: Uint8Array): Buffer {
   framed.writeUInt32BE(message.length, 1);
   framed.set(message, PREFIX_BYTES);
   return framed;
-}
-
-function sendOk(this: ServerHttp2Stream): void {
-  this.sendTrailers(OK_TRAILERS);
 }
 
 function ignore(): void {

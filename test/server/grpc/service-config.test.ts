@@ -1,6 +1,7 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { connect, constants } from 'node:http2';
+import { connect, constants, type ServerHttp2Stream } from 'node:http2';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.js';
 import type { RunningNode } from '../../../src/embedded.js';
@@ -27,6 +28,38 @@ it('the published service configuration retries all calls but these', () => {
     'RemovePerson',
     'Exchange',
   ]);
+});
+
+it('a node sends an answer with its trailers, because gRPC would not retry after a part of it', async () => {
+  await using node = await startRealNode({ partitions: 1 });
+  const session = connect(`http://${node.address}`);
+  onTestFinished(() => session.destroy());
+  const arrivesWhole = async () => {
+    const stream = session.request({
+      ':method': 'POST',
+      ':path': get.path,
+      'content-type': 'application/grpc',
+    });
+    const bytesReadAt = (event: string) =>
+      new Promise((resolve) => stream.on(event, () => resolve(session.socket.bytesRead)));
+    stream.resume().end(framed(get.requestSerialize(aGet('ada'))));
+    const [atHeaders, atTrailers] = await Promise.all([bytesReadAt('response'), bytesReadAt('trailers')]);
+    return atHeaders === atTrailers;
+  };
+  // The first answer of a process takes Node.js's public way.
+  await arrivesWhole();
+  // In one process, two writes may arrive together. So also check that the node has written nothing before the trailers.
+  let earlyBytes: number | undefined;
+  const watch = (message: unknown) => {
+    const { stream } = message as { stream: ServerHttp2Stream };
+    const { socket } = stream.session!;
+    const before = socket.bytesWritten;
+    stream.on('wantTrailers', () => (earlyBytes = socket.bytesWritten - before));
+  };
+  subscribe('http2.server.stream.start', watch);
+  onTestFinished(() => void unsubscribe('http2.server.stream.start', watch));
+  expect(await arrivesWhole()).toBe(true);
+  expect(earlyBytes).toBe(0);
 });
 
 // An unusual content type sends a call to grpc-js.
