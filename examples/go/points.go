@@ -23,7 +23,7 @@ const (
 type Points struct{ store pb.CustomerStoreClient }
 
 func (p Points) Earn(ctx context.Context, customerID string, amount int64) error {
-	return p.append(ctx, customerID, "earned", model.PointsEarnedV1{Amount: amount}, nil)
+	return p.append(ctx, customerID, "earned", 1, model.PointsEarnedV1{Amount: amount}, nil)
 }
 
 // Spend decides on the current balance, and again if another writer has changed it meanwhile.
@@ -37,7 +37,7 @@ func (p Points) Spend(ctx context.Context, customerID string, amount int64) erro
 			return fmt.Errorf("%s has only %d points", customerID, state.Balance)
 		}
 		expected := &pb.ExpectedRevision{Kind: &pb.ExpectedRevision_Exact{Exact: revision}}
-		err = p.append(ctx, customerID, "spent", model.PointsSpentV1{Amount: amount}, expected)
+		err = p.append(ctx, customerID, "spent", 1, model.PointsSpentV1{Amount: amount}, expected)
 		if Reason(err) != "REVISION_CONFLICT" {
 			return err
 		}
@@ -55,7 +55,8 @@ func (p Points) Get(ctx context.Context, customerID string) (state model.PointsS
 	return state, response.GetRevision(), err
 }
 
-func (p Points) append(ctx context.Context, customerID, event string, data any, expected *pb.ExpectedRevision) error {
+// append takes the version in the name of the data's type. Without it, a node would assume the model's default.
+func (p Points) append(ctx context.Context, customerID, event string, version uint32, data any, expected *pb.ExpectedRevision) error {
 	encoded, err := json.Marshal(data)
 	if err != nil {
 		return err
@@ -69,7 +70,7 @@ func (p Points) append(ctx context.Context, customerID, event string, data any, 
 		AggregateType:    aggregate,
 		AppendId:         id[:],
 		ExpectedRevision: expected,
-		Events:           []*pb.ProposedEvent{{Type: event, Data: encoded}},
+		Events:           []*pb.ProposedEvent{{Type: event, Version: version, Data: encoded}},
 	})
 	return err
 }

@@ -72,11 +72,10 @@ it('has no name that OpenAPI uses for its own schemas', () => {
 it('keeps the model from a request without a valid token, even after one with it', async () => {
   const { openApi, rootToken } = await guardedNode();
   expect((await openApi(rootToken)).components.schemas).toHaveProperty('AccountState');
-  for (const token of [undefined, 'wrong']) {
-    const { components, paths } = await openApi(token);
-    expect(paths).toHaveProperty(['/v1/model']);
-    expect(components.schemas).not.toHaveProperty('AccountState');
-  }
+  const { components, paths } = await openApi();
+  expect(paths).toHaveProperty(['/v1/model']);
+  expect(components.schemas).not.toHaveProperty('AccountState');
+  expect(await openApi('wrong')).toMatchObject({ status: 401, code: 'UNAUTHENTICATED' });
 });
 
 it('keeps the model from a page under a foreign host name', async () => {

@@ -23,7 +23,7 @@ const EVENT_TYPES_LENGTH_MAX = 1000;
 /** The built-in aggregate that takes any event. */
 export const ACTIVITY = 'activity';
 /** Points newcomers to the aggregate that needs no model. The command line says it in its own terms. */
-export const ACTIVITY_ADVICE = `The aggregate '${ACTIVITY}' takes any event. `;
+export const ACTIVITY_ADVICE = `For an event of your own aggregate, name that one. The aggregate '${ACTIVITY}' takes any event. `;
 
 interface Issue {
   readonly path: readonly PropertyKey[];

@@ -84,7 +84,10 @@ function serveOpenApi(
   const audienceOf = (request: FastifyRequest): Audience => {
     try {
       return admit(request).caller?.rights.masked ? 'masked' : 'unmasked';
-    } catch {
+    } catch (thrown) {
+      // Whoever sends a wrong token expects the model, and must not take its absence for an answer.
+      if (request.headers.authorization && RingfoldError.from(thrown).code === 'UNAUTHENTICATED')
+        throw thrown;
       return 'stranger';
     }
   };

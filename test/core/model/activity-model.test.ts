@@ -68,7 +68,7 @@ describe('activity', () => {
     const error = thrownBy(() => customer.check('page-viewed', undefined, {}));
     expect(error.code).toBe('UNKNOWN_EVENT');
     expect(error.message).toMatch(
-      /^'customer' has no event 'page-viewed'\. The aggregate 'activity' takes any event\. 'customer' has: registered, /,
+      /^'customer' has no event 'page-viewed'\. For an event of your own aggregate, name that one\. The aggregate 'activity' takes any event\. 'customer' has: registered, /,
     );
   });
 });

@@ -79,7 +79,7 @@ def state(encoded: bytes, decode: Decode | None, customer_id: str, aggregate: st
             f"the state of customer {customer_id!r} in aggregate {aggregate!r} does not fit "
             f"{getattr(decode, '__qualname__', 'decode')}: the {type(error).__name__} that caused this error "
             "shows where. Check that the type is this aggregate's, and generate it again from "
-            "`ringfold schema`"
+            "`ringfold schema`. A masked account must run that with its own token, and without files"
         ) from error
 
 
