@@ -18,7 +18,7 @@ import type { SearchContext } from '../core/access/authentication-gate.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
-import { otherAggregatesFor, readableModel } from '../core/readable-model.js';
+import { needToSeeSchema, otherAggregatesFor, readableModel } from '../core/readable-model.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
 import { ACCESS_REPORT_CALLS } from './access-report-calls.js';
@@ -195,9 +195,9 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     route: 'any_node',
     right(caller, { withOutline, withNames, withBuilds, withSchema }) {
       if (withOutline && !caller.seesAllOf(ALL)) throw caller.lacks("--read '*' --unmasked");
-      // An import or a restore ends by asking for builds, and a writer needs the schema. Neither may be able to read.
-      const mayLoad = caller.rights.operate || caller.rights.append.length > 0;
-      if (!((withBuilds || withSchema) && mayLoad) || withNames) caller.needAny('read');
+      // An import or a restore ends by asking for builds, and its account may have no right to read.
+      if ((withBuilds || withSchema) && !withNames) needToSeeSchema(caller);
+      else caller.needAny('read');
     },
     narrow: (caller, request) => ({ ...request, isMasked: caller.rights.masked }),
     filter: (getAll, access) => async (request, context) => {

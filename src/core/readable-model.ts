@@ -87,6 +87,11 @@ export function readableModel(model: Model, caller: Caller | undefined, isUpgrad
   };
 }
 
+/** @throws PERMISSION_DENIED unless the caller may read, append or operate */
+export function needToSeeSchema(caller: Caller): void {
+  if (!caller.rights.operate && caller.rights.append.length === 0) caller.needAny('read');
+}
+
 /** Narrows `otherAggregates` to a caller's rights. Without its masks, an aggregate is hidden from a masked account. */
 export function otherAggregatesFor({ rights }: Caller, all: ReadableModel): readonly string[] | undefined {
   if (rights.masked) return undefined;

@@ -20,6 +20,15 @@ const accountWith = (state: string) => `export const account = defineAggregate({
       fold: (state, { data }) => ({ ...state, name: data.name }),
     },
     noted: { schema: z.strictObject({ text: z.string() }), fold: (state) => state },
+    said: { schema: z.string(), fold: (state) => state },
+    paid: {
+      schema: z.object({
+        to: z.array(z.string()).min(1),
+        by: z.discriminatedUnion('kind', [z.object({ kind: z.literal('card') }), z.object({ kind: z.literal('cash') })]),
+      }),
+      mask: ['to.*', 'by.*'],
+      fold: (state) => state,
+    },
     filed: { schema: tree, fold: (state) => state },
   },
 });`;
@@ -69,12 +78,13 @@ it('has no name that OpenAPI uses for its own schemas', () => {
   expect(names.filter((name) => /(State|V\d+|Stored|OtherEvent)$|_/.test(name))).toEqual([]);
 });
 
-it('keeps the model from a request without a valid token, even after one with it', async () => {
-  const { openApi, rootToken } = await guardedNode();
+it('keeps the model from a request without a valid token or any right, even after one with it', async () => {
+  const { openApi, rootToken, grant } = await guardedNode();
   expect((await openApi(rootToken)).components.schemas).toHaveProperty('AccountState');
   const { components, paths } = await openApi();
   expect(paths).toHaveProperty(['/v1/model']);
   expect(components.schemas).not.toHaveProperty('AccountState');
+  expect((await openApi(await grant('monitor', {}))).components.schemas).not.toHaveProperty('AccountState');
   expect(await openApi('wrong')).toMatchObject({ status: 401, code: 'UNAUTHENTICATED' });
 });
 
@@ -88,7 +98,13 @@ it('keeps the model from a page under a foreign host name', async () => {
 
 it('gives a masked account definitions that fit what it reads', async () => {
   const { root, command, grant, clientWith, openApi } = await guardedNode();
-  await root.append('ana', [OPENED, { type: 'noted', data: { text: 'Private' } }], ACCOUNT);
+  const events = {
+    AccountOpenedV1: OPENED,
+    AccountNotedV1: { type: 'noted', data: { text: 'Private' } },
+    AccountSaidV1: { type: 'said', data: 'Private' },
+    AccountPaidV1: { type: 'paid', data: { to: ['Bob'], by: { kind: 'card' } } },
+  };
+  await root.append('ana', Object.values(events), ACCOUNT);
   const token = await grant('analyst', { read: ['account'], masked: true });
   const { stdout, stderr } = await command(token, ['schema']);
   expect(stderr).toContain('the account is masked');
@@ -97,14 +113,14 @@ it('gives a masked account definitions that fit what it reads', async () => {
 
   const masked = clientWith(token);
   const { state } = Object(await masked.get('ana', ACCOUNT));
-  const [opened, noted] = await collect(masked.read('ana', ACCOUNT));
-  expect(state).toEqual({ points: 0 });
-  expect([
-    fits('AccountState', state),
-    fits('AccountOpenedV1Stored', opened!.data),
-    fits('AccountNotedV1Stored', noted!.data),
-  ]).toEqual([true, true, true]);
-  expect(fits('AccountOpenedV1', opened!.data)).toBe(false);
+  expect([state, fits('AccountState', state)]).toEqual([{ points: 0 }, true]);
+  const read = await collect(masked.read('ana', ACCOUNT));
+  for (const [at, name] of Object.keys(events).entries())
+    expect([name, fits(name, read[at]!.data), fits(`${name}Stored`, read[at]!.data)]).toEqual([
+      name,
+      false,
+      true,
+    ]);
   expect((await openApi(token)).components.schemas).toMatchObject(inOpenApi(stdout));
 });
 

@@ -52,7 +52,9 @@ export function modelSchema({ aggregates }: Model, options: SchemaOptions = {}):
   const definitions = named(aggregates.flatMap(subjectsOf)).flatMap(({ name, kind, place, schema }) => {
     const warn = (text: string) => warnings.add(`${place}: ${text}`);
     if (kind === 'state' && !schema) warn("it is any JSON. Give the aggregate a zod schema as 'state'");
-    const read = shapeOf(schema, 'output', isMasked, warn);
+    const output = shapeOf(schema, 'output', isMasked, warn);
+    // Hidden data reads as `{}`, whatever its type.
+    const read = isMasked && kind === 'event' && output.type !== 'object' ? {} : output;
     const sent = kind === 'state' ? read : shapeOf(schema, 'input', false, warn);
     const stored = isSameJson(sent, read)
       ? []
@@ -111,7 +113,7 @@ function shapeOf(
         // A function may compute another default each time, and TypeScript's `readonly` is not JSON Schema's.
         delete jsonSchema.default;
         delete jsonSchema.readOnly;
-        if (isMasked) delete jsonSchema.required;
+        if (isMasked) allowMissingParts(jsonSchema);
         // Only a strict object forbids other fields, so that a reader accepts those that a later model adds.
         if (type === 'object' && catchall === undefined) delete jsonSchema.additionalProperties;
         if (options.map((option: ZodType) => option._zod.def.type).join() === ANY_JSON)
@@ -126,6 +128,12 @@ function shapeOf(
     warn(`it is any JSON. ${Object(thrown).message}`);
     return {};
   }
+}
+
+/** Masks drop fields and the items of lists, so that a value may also fit several variants of a union. */
+function allowMissingParts(shape: Shape): void {
+  if (shape.oneOf) shape.anyOf = shape.oneOf;
+  for (const keyword of ['required', 'minItems', 'oneOf']) delete shape[keyword];
 }
 
 /** Returns a shape as a definition, and beside it one for each of its recursive parts. */

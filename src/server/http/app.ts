@@ -14,6 +14,7 @@ import { REQUEST_ID_HEADER } from '../../api/customer-store-service.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../core/access/token-text.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { needToSeeSchema } from '../../core/readable-model.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
 import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
@@ -74,7 +75,7 @@ export async function createApp(environment: HttpEnvironment): Promise<Routes> {
   return (request) => route(app, request);
 }
 
-/** Anybody may read the routes, but the model's definitions are only for a sender that an operation would admit. */
+/** Anybody may read the routes, but the model's definitions are only for a sender that may ask for its schema. */
 function serveOpenApi(
   app: FastifyInstance,
   operations: ReturnType<typeof operationsOf>,
@@ -83,7 +84,9 @@ function serveOpenApi(
   const admit = admitterOf(environment);
   const audienceOf = (request: FastifyRequest): Audience => {
     try {
-      return admit(request).caller?.rights.masked ? 'masked' : 'unmasked';
+      const { caller } = admit(request);
+      if (caller !== undefined) needToSeeSchema(caller);
+      return caller?.rights.masked ? 'masked' : 'unmasked';
     } catch (thrown) {
       // Whoever sends a wrong token expects the model, and must not take its absence for an answer.
       if (request.headers.authorization && RingfoldError.from(thrown).code === 'UNAUTHENTICATED')

@@ -46,7 +46,8 @@ def check_not_forked() -> None:
         raise RingfoldError(
             "INVALID_CONFIGURATION",
             "this process was forked while a client was connected, and gRPC does not survive a fork. "
-            "Make the first call after the fork, or close the client that made calls before it. "
+            "Make the first call after the fork, or close the client that made calls before it, "
+            "and keep none of its unfinished iterators or errors. "
             "Or run gunicorn without --preload, uWSGI with --lazy-apps, and multiprocessing with 'spawn'",
         )
 
