@@ -9,7 +9,7 @@ import os
 import sys
 import threading
 import weakref
-from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
+from collections.abc import AsyncGenerator, Awaitable, Callable, Coroutine, Generator
 from functools import partial
 from queue import SimpleQueue
 from typing import Any, TypeVar
@@ -20,6 +20,7 @@ from ._errors import RingfoldError, invalid
 
 _Result = TypeVar("_Result")
 _Job = Callable[[], Awaitable[_Result]]
+_Work = Callable[[], Coroutine[Any, Any, object]]
 # A waiting caller receives callbacks to run, and then the job's result or failure. Unlike a Future, this
 # queue has no lock that a KeyboardInterrupt could leave held.
 Inbox = SimpleQueue[Callable[[], object] | tuple[Any, BaseException | None]]
@@ -33,7 +34,7 @@ class _LoopThread(threading.Thread):
         super().__init__(name="ringfold", daemon=True)
         _refuse_green_threads()
         self._loop = asyncio.new_event_loop()
-        self._tasks: dict[_Job[object], asyncio.Future[object]] = {}
+        self._tasks: dict[_Work, asyncio.Task[object]] = {}
         self.start()
 
     def run(self) -> None:
@@ -43,20 +44,22 @@ class _LoopThread(threading.Thread):
         """The thread does not exist in a forked process, and Python freezes it at the very end."""
         return self is _LoopThread.current and not fork.has_inherited_channels() and not sys.is_finalizing()
 
-    def spawn(self, job: _Job[object]) -> None:
+    def spawn(self, job: _Work) -> None:
         """It does not wait, so finalizers may call it."""
-        self._soon(self._begin, job)
-
-    def cancel(self, job: _Job[object]) -> None:
-        self._soon(lambda: job in self._tasks and self._tasks[job].cancel())
-
-    def _begin(self, job: _Job[object]) -> None:
-        self._tasks[job] = task = asyncio.ensure_future(job())
-        task.add_done_callback(lambda _: self._tasks.pop(job))
-
-    def _soon(self, callback: Callable[..., object], *args: object) -> None:
         if self.is_running():
-            self._loop.call_soon_threadsafe(callback, *args)
+            self.begin(job)
+
+    def begin(self, job: _Work) -> None:
+        """As `spawn`, for a caller that knows that the thread is running."""
+        self._loop.call_soon_threadsafe(self._create_task, job)
+
+    def cancel(self, job: _Work) -> None:
+        if self.is_running():
+            self._loop.call_soon_threadsafe(lambda: job in self._tasks and self._tasks[job].cancel())
+
+    def _create_task(self, job: _Work) -> None:
+        self._tasks[job] = task = self._loop.create_task(job())
+        task.add_done_callback(lambda _: self._tasks.pop(job))
 
 
 class Bridge:
@@ -78,7 +81,7 @@ class Bridge:
                 messages.put((None, error))
 
         try:
-            thread.spawn(work)
+            thread.begin(work)
             while callable(message := messages.get()):
                 message()
                 fork.check_not_forked()
@@ -129,8 +132,8 @@ class Bridge:
             self.run(partial(_close, self._client))
 
     def _started(self) -> _LoopThread:
-        fork.check_not_forked()
         if self._thread is None:
+            fork.check_not_forked()
             with _LoopThread.lock:
                 if self._may_start and not sys.is_finalizing():
                     # Another thread may fork before the client has made its first channel.
@@ -141,8 +144,9 @@ class Bridge:
                     # The program's own exit handlers may still make calls.
                     dropped.atexit = False  # type: ignore[misc, unused-ignore]
         if self._thread is None or not self._thread.is_running():
+            fork.check_not_forked()
             raise RingfoldError("CLOSED", "the client is closed")
-        if threading.current_thread() is self._thread:
+        if threading.get_ident() == self._thread.ident:
             raise invalid("this call would block the client's own thread; `decode` must not call the client")
         return self._thread
 
