@@ -120,6 +120,7 @@ interface Rules<Request, Response, Result> {
   readonly route: OwnerRoute<Request> | 'any_node';
   /**
    * Says that a `command` or a `long_poll` may run twice, so that the published gRPC service configuration retries it.
+   * Leave it out if a late repeat could undo another caller's decision, such as a redaction or an unlink.
    * The other kinds only read, and are always retried. With `with_append_id`, the node refuses a retry without an id.
    */
   readonly retry?: 'safe' | 'with_append_id' | undefined;

@@ -121,7 +121,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   redact: call({
     kind: 'command',
-    retry: 'safe',
     codec: callCodec<RedactRequest, RedactResult>(
       plain(v1.RedactRequest, STREAM_RULES),
       plain(v1.RedactResponse, { otherIds: ABSENT_IF_EMPTY }),

@@ -94,14 +94,13 @@ export const PEOPLE_CALLS = {
 
   link: call({
     kind: 'command',
-    retry: 'safe',
     codec: linkCodec,
     route: 'any_node',
     right: needToLink,
     filter: filterLink,
   }),
 
-  unlink: call({ kind: 'command', retry: 'safe', codec: linkCodec, route: 'any_node', right: needToLink }),
+  unlink: call({ kind: 'command', codec: linkCodec, route: 'any_node', right: needToLink }),
 
   getPerson: call({
     kind: 'lookup',

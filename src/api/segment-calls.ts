@@ -39,14 +39,12 @@ const CHANGING = {
 export const SEGMENT_CALLS = {
   defineSegment: call({
     kind: 'command',
-    retry: 'safe',
     codec: viewedCodec(plain(v1.DefineSegmentRequest), SEGMENT),
     ...CHANGING,
   }),
 
   deleteSegment: call({
     kind: 'command',
-    retry: 'safe',
     codec: viewedCodec(plain(v1.SegmentName), plain(v1.DeleteSegmentResponse)),
     ...CHANGING,
   }),

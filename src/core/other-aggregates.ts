@@ -1,4 +1,4 @@
-/** Whoever reads "has no events" has often forgotten to name an aggregate. So such a message names those that have events. */
+/** A user who reads "has no events" has often forgotten to name an aggregate, so the message lists the aggregates with events. */
 import type { ReadableModel } from './readable-model.js';
 
 /** Streams that a hint looks at. Further ones are not named. */

@@ -109,12 +109,17 @@ function shapeOf(
         return 'any';
       },
       override({ zodSchema, jsonSchema }) {
-        const { type, catchall, options = [], checks = [] } = Object(zodSchema._zod.def);
+        const { type, shape, catchall, options = [], checks = [] } = Object(zodSchema._zod.def);
         // A function may compute another default each time, and TypeScript's `readonly` is not JSON Schema's.
         delete jsonSchema.default;
         delete jsonSchema.readOnly;
+        // A transform may return undefined, which JSON drops.
+        if (io === 'output' && shape && jsonSchema.required)
+          jsonSchema.required = jsonSchema.required.filter(
+            (field) => shape[field]._zod.def.out?._zod.def.type !== 'transform',
+          );
         if (isMasked) allowMissingParts(jsonSchema);
-        // Only a strict object forbids other fields, so that a reader accepts those that a later model adds.
+        // Only a strict object forbids other fields, so a reader still accepts a state that has gained one.
         if (type === 'object' && catchall === undefined) delete jsonSchema.additionalProperties;
         if (options.map((option: ZodType) => option._zod.def.type).join() === ANY_JSON)
           delete jsonSchema.anyOf;

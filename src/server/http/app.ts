@@ -88,7 +88,7 @@ function serveOpenApi(
       if (caller !== undefined) needToSeeSchema(caller);
       return caller?.rights.masked ? 'masked' : 'unmasked';
     } catch (thrown) {
-      // Whoever sends a wrong token expects the model, and must not take its absence for an answer.
+      // A caller with a token expects the model, so a wrong token is an error.
       if (request.headers.authorization && RingfoldError.from(thrown).code === 'UNAUTHENTICATED')
         throw thrown;
       return 'stranger';

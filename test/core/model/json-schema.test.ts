@@ -156,6 +156,17 @@ describe("an event's definition", () => {
     );
   });
 
+  it('does not require the result of a transform, which may be undefined', () => {
+    const aggregate = account({
+      set: z.object({ id: z.int(), note: z.string().transform((text) => text || undefined) }),
+    });
+    const { definitions } = schemaOf(aggregate);
+    const stored = JSON.parse(JSON.stringify(aggregate.check('set', 1, { id: 1, note: '' }).data));
+    expect(stored).toEqual({ id: 1 });
+    expect(definitions.AccountSetV1Stored.required).toEqual(['id']);
+    expect(definitions.AccountSetV1.required).toEqual(['id', 'note']);
+  });
+
   it('has no recursion for any JSON', () => {
     expect(JSON.stringify(schemaOf(account({ set: z.json() })).definitions.AccountSetV1)).not.toContain(
       '$ref',

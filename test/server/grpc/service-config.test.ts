@@ -21,12 +21,18 @@ it('the published service configuration retries all calls but these', () => {
   );
   const paths = Object.values(CUSTOMER_STORE_SERVICE).map(({ path }) => path);
   expect(paths).toEqual(expect.arrayContaining(retried));
-  expect(paths.filter((path) => !retried.includes(path)).map((path) => path.split('/')[2])).toEqual([
-    'Remove',
+  const others = paths.filter((path) => !retried.includes(path)).map((path) => path.split('/')[2]);
+  expect(others.toSorted()).toEqual([
     'ChangeConsumer',
     'ChangeIdentifier',
-    'RemovePerson',
+    'DefineSegment',
+    'DeleteSegment',
     'Exchange',
+    'Link',
+    'Redact',
+    'Remove',
+    'RemovePerson',
+    'Unlink',
   ]);
 });
 
