@@ -108,7 +108,10 @@ export class ComposeProject {
   async track(hostPort: number): Promise<string> {
     const key = (await this.nodes[0]!.exec('ringfold', 'write-key', 'create', 'shop')).stdout.trim();
     const message = '{"userId":"ana","event":"Seen"}';
-    return await this.#curl('--user', `${key}:`, '--data', message, `127.0.0.1:${hostPort}/v1/track`);
+    // Senders repeat a request after 503, which a node may answer while partitions change their owners.
+    const retries = ['--fail', '--retry', '5'];
+    const url = `127.0.0.1:${hostPort}/v1/track`;
+    return await this.#curl(...retries, '--user', `${key}:`, '--data', message, url);
   }
 
   async #curl(...words: string[]): Promise<string> {
