@@ -96,9 +96,14 @@ export function keyOfView({ kind, name, version }: ViewName): string {
   return `${kind}/${name}/${version}`;
 }
 
-/** Whether the indexes that writes need answer in every partition. */
+/** Whether the author's views, and the indexes that writes need, answer in every partition. */
 export function isReady({ isComplete, builds }: ClusterBuilds): boolean {
-  return isComplete && !builds.some(({ isNeeded }) => isNeeded);
+  return isComplete && !builds.some(delaysReadiness);
+}
+
+/** The other built-in views begin at their first query, or have an earlier version that answers meanwhile. */
+export function delaysReadiness({ isNeeded, version }: ViewBuild): boolean {
+  return isNeeded || !isBuiltInViewVersion(version);
 }
 
 type Progress = Pick<ViewBuild, 'state' | 'percent' | 'leftMs'>;

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RingfoldError } from '../../../core/errors.js';
-import { type ClusterBuilds, outlookText } from '../../../core/view-builds.js';
+import { type ClusterBuilds, delaysReadiness, outlookText } from '../../../core/view-builds.js';
 import { type Progress, startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
 
@@ -13,7 +13,7 @@ const BROKE_OFF_NOTE =
   'All data is restored, and the cluster goes on building its indexes. To wait for them, run the same command again.';
 
 /**
- * The last step of a restore: waits until the indexes that writes need answer in every partition, or have stopped.
+ * The last step of a restore: waits until the views that make the store ready answer in every partition, or have stopped.
  * Returns the last answer.
  * @throws CANCELLED; UNAVAILABLE if a partition stays silent
  */
@@ -28,7 +28,7 @@ export async function awaitIndexes(
   try {
     for (let pauseMs = POLL_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, POLL_MS_MAX)) {
       const known = await ask();
-      const awaited = known.builds.filter(({ isNeeded, state }) => isNeeded && state !== 'stopped');
+      const awaited = known.builds.filter((build) => delaysReadiness(build) && build.state !== 'stopped');
       if (known.isComplete && awaited.length === 0) return known;
       if (known.isComplete) {
         completeAtMs = performance.now();
