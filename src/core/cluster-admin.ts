@@ -152,6 +152,10 @@ export interface NodeView {
   readonly overgrownManifestBytes?: number | undefined;
   /** The free space on the disk of the data directory. Absent for a node without one. */
   readonly freeBytes?: number | undefined;
+  /** Why `/readyz` fails. Absent if it passes. */
+  readonly unreadyReasons?: readonly string[];
+  /** The part of the partitions that it leads whose segments are not built yet, in hashes. Absent if there is none. */
+  readonly unbuiltSegmentHashes?: number;
 }
 
 /** How well a node keeps up with clearing removed data from its files, or on PostgreSQL from the rows. */

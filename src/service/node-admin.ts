@@ -44,6 +44,7 @@ export interface NodeAdminOptions {
   builds: Pick<BuildSurvey, 'here'>;
   consumers: { readonly progress: NodeView['consumers'] };
   jobs: { readonly stalled: NodeView['stalledJobs'] };
+  unreadyReasons(): readonly string[];
   softwareVersion: string;
   model: ModelSummary;
   modelReport: ModelReport;
@@ -175,6 +176,7 @@ export class NodeAdmin implements ClusterAdmin {
       erasure: this.options.partitions.erasureStatus,
       ...features.status,
       sicknesses: health.sicknesses,
+      unreadyReasons: this.options.unreadyReasons(),
       unsteadyNodeIds: admin.unsteadyNodeIds ?? [],
       rolledBackPartitions: admin.rolledBackPartitions ?? [],
       ...(Math.abs(clock.offset.aheadMs) >= CLOCK_WARNING_MS && { clockOffset: clock.offset }),

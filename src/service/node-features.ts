@@ -34,7 +34,10 @@ export interface FeatureSet<Features extends NodeFeatures = NodeFeatures> {
 /** The features of one node. */
 export interface NodeFeatures {
   readonly handlers: FeatureHandlers;
-  readonly status: Pick<NodeView, 'unfinishedSales' | 'unfinishedConsents' | 'webhookLosses'>;
+  readonly status: Pick<
+    NodeView,
+    'unfinishedSales' | 'unfinishedConsents' | 'webhookLosses' | 'unbuiltSegmentHashes'
+  >;
   readonly modelStatus: Pick<ModelStatus, 'failedSegments' | 'faults'>;
   /** Brings `status` up to date. */
   refresh(): Promise<void>;

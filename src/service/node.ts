@@ -416,6 +416,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       builds,
       consumers: this.consumers,
       jobs: this.jobs,
+      unreadyReasons: () => this.readiness.reasons,
       softwareVersion: parts.softwareVersion,
       publicPorts: parts.publicPorts,
       tls: parts.tls,

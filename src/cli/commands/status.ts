@@ -5,6 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/text/printable.js';
 import { parseDeadline } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, quickCall, withAdmin } from '../control-session.js';
 import type { ProgramParts } from '../program-dependencies.js';
@@ -12,10 +13,13 @@ import { setAction } from '../session.js';
 import { askClusterStatus, type ClusterStatus } from '../status/cluster-status.js';
 import { type Finding, findingsOf, isDegraded } from '../status/findings.js';
 import { lagByPartition } from '../status/partition-groups.js';
+import { hasProgressed, type Obstacle, restartObstacles } from '../status/restart-obstacles.js';
 import { statusText } from '../status/status-text.js';
 
 interface StatusOptions extends ControlOptions {
   watch?: boolean;
+  wait?: boolean;
+  timeout?: number;
   interval: number;
 }
 
@@ -24,6 +28,8 @@ const DEADLINE_MS_DEFAULT = 2_000;
 /** The shorter deadline for a node that the others report as failed. */
 const MISSED_DEADLINE_MS_DEFAULT = 1_000;
 const INTERVAL_MS_DEFAULT = 2_000;
+/** `--wait` gives up after this long without progress. Copying one large replica shows none until it ends. */
+const STALL_MS_DEFAULT = 600_000;
 /** Moves the cursor to the top left and clears the screen. */
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
@@ -33,16 +39,24 @@ export function addStatusCommand(program: Command, parts: ProgramParts): void {
     .description('Show the nodes and partitions of the cluster, and its problems.');
   addControlOption(command)
     .option('--watch', 'repeat until Ctrl-C')
+    .addOption(new Option('--wait', 'wait until the next node may restart').conflicts('watch'))
     .addOption(
-      new Option('--interval <duration>', 'with --watch: time between updates, like 500ms')
+      new Option('--timeout <duration>', 'wait, but give up after this long without progress (default: 10m)')
+        .argParser(parseDeadline)
+        .implies({ wait: true })
+        .conflicts('watch'),
+    )
+    .addOption(
+      new Option('--interval <duration>', 'with --watch or --wait: time between updates, like 500ms')
         .argParser(parseDeadline)
         .default(INTERVAL_MS_DEFAULT, '2s'),
     )
     .addHelpText('after', EXAMPLES);
   setAction<StatusOptions>(command, parts, (session, options) =>
-    withAdmin(session, parts, options, (admin) =>
-      options.watch ? watchStatus(session, parts, options, admin) : showStatus(session, parts, admin),
-    ),
+    withAdmin(session, parts, options, (admin) => {
+      if (options.wait) return awaitRestart(session, parts, options, admin);
+      return options.watch ? watchStatus(session, parts, options, admin) : showStatus(session, parts, admin);
+    }),
   );
 }
 
@@ -50,6 +64,7 @@ const EXAMPLES = `
 Examples:
   $ ringfold status
   $ ringfold status --control 10.0.0.5:7401 --watch
+  $ ringfold status --control 10.0.0.5:7401 --wait
   $ ringfold status --json | jq -r '.findings[].message'
   $ ringfold status > /dev/null || echo "the cluster has a problem"
 
@@ -69,6 +84,7 @@ On PostgreSQL, a node that is down is a problem only until the others take over,
 and a cluster of two nodes is healthy.
 
 Exit code 7: the cluster has a problem. Warnings do not change the exit code.
+With --wait, 7 means only that a node, a replica or a build is still not ready.
 Exit code 5: the node at --control does not answer, or is still joining.`;
 
 async function showStatus(session: Session, parts: ProgramParts, admin: AdminClient): Promise<ExitCode> {
@@ -100,6 +116,47 @@ async function watchStatus(
   }
 }
 
+async function awaitRestart(
+  session: Session,
+  parts: ProgramParts,
+  { interval, timeout = STALL_MS_DEFAULT }: StatusOptions,
+  admin: AdminClient,
+): Promise<ExitCode> {
+  const progress = startProgress(session, 'waiting:');
+  const seen = new Set<string>();
+  let progressAtMs = performance.now();
+  const isOverdue = () => performance.now() - progressAtMs >= timeout;
+  let status: ClusterStatus | undefined;
+  let obstacles: Obstacle[] = [];
+  try {
+    for (; ; await pause(session, interval)) {
+      const earlier = status;
+      status = await askStatus(session, parts, admin).catch((thrown: unknown) => {
+        const error = RingfoldError.from(thrown);
+        if (!error.retryable || isOverdue()) throw error;
+        progress.update(0, printable(error.message));
+        return undefined;
+      });
+      if (status === undefined || earlier === undefined) continue;
+      obstacles = restartObstacles(status, earlier);
+      if (obstacles.length === 0) break;
+      if (hasProgressed(status, obstacles, seen)) progressAtMs = performance.now();
+      else if (isOverdue()) break;
+      progress.update(0, obstacles[0]!.message);
+    }
+  } finally {
+    progress.stop();
+  }
+  const waitsFor = obstacles.map(({ message }) => message);
+  await session.out.line(rendered(session, status, { waitsFor }).text);
+  const verdict =
+    waitsFor.length === 0
+      ? 'The next node may restart.'
+      : `Do not restart the next node. There was no progress for ${timeout / 1000} s (--timeout):`;
+  if (!session.settings.json) await session.out.prose(`\n${[verdict, ...waitsFor].join('\n- ')}`);
+  return waitsFor.length === 0 ? EXIT.ok : EXIT.degraded;
+}
+
 export function askStatus(session: Session, parts: ProgramParts, admin: AdminClient): Promise<ClusterStatus> {
   const callOptions = quickCall(session, DEADLINE_MS_DEFAULT);
   return askClusterStatus({
@@ -110,10 +167,14 @@ export function askStatus(session: Session, parts: ProgramParts, admin: AdminCli
   });
 }
 
-function rendered(session: Session, status: ClusterStatus): { text: string; degraded: boolean } {
+function rendered(
+  session: Session,
+  status: ClusterStatus,
+  moreJson = {},
+): { text: string; degraded: boolean } {
   const findings = findingsOf(status);
   const text = session.settings.json
-    ? JSON.stringify(statusJson(status, findings))
+    ? JSON.stringify({ ...statusJson(status, findings), ...moreJson })
     : statusText(status, findings, session);
   return { text, degraded: isDegraded(findings) };
 }

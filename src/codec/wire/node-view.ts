@@ -40,5 +40,7 @@ export const describeNodeCodec = callCodec<{ nodeId?: string; withBusiest?: bool
     unsteadyNodeIds: ABSENT_IF_EMPTY,
     rolledBackPartitions: ABSENT_IF_EMPTY,
     overgrownManifestBytes: ABSENT_IF_EMPTY,
+    unreadyReasons: ABSENT_IF_EMPTY,
+    unbuiltSegmentHashes: ABSENT_IF_EMPTY,
   }),
 );

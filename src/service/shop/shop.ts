@@ -136,6 +136,7 @@ export class Shop implements NodeFeatures {
     return {
       unfinishedSales: this.#unfinishedSales.status('sales', this.#clock.nowMs()),
       unfinishedConsents: this.#unfinishedSales.status('consents', this.#clock.nowMs()),
+      unbuiltSegmentHashes: this.#segments.unbuiltHashes,
       ...(webhookLosses && { webhookLosses }),
     };
   }

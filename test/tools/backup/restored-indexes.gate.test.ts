@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, connectAdmin } from '../../../src/client/index.js';
 import type { Client } from '../../../src/client/types.js';
-import { customer, defineIndex } from '../../../src/core/model/index.js';
+import { customer, defineIndex, defineProjection } from '../../../src/core/model/index.js';
 import type { StartNodeOptions } from '../../../src/embedded.js';
 import type { RingfoldNode } from '../../../src/service/node.js';
 import { EXIT } from '../../../src/tools/terminal/exit-codes.js';
@@ -22,15 +22,44 @@ const LINES = Array.from({ length: 30 }, (_, at) =>
   JSON.stringify({ customerId: `guest-${at}`, type: 'registered', data: { email: `${at}@example.com` } }),
 ).join('\n');
 
+const CITY = defineIndex({ name: 'city', version: 1, of: customer, keys: () => ['all'] });
+const REGISTRATIONS = defineProjection({
+  name: 'registrations',
+  version: 1,
+  from: { aggregate: customer, events: ['registered'] },
+  key: () => 'all',
+  initial: 0,
+  add: (total) => total + 1,
+  merge: (a, b) => a + b,
+});
+
 interface CommandOptions extends CommandLineOptions {
   token?: string;
   /** Changes the command's client. */
   prepare?: (client: Client) => void;
 }
 
-async function start(options: StartNodeOptions = {}) {
+/** Holds the scans of builds, but not those with which a restore looks for a first row. */
+function hold(inner: RingfoldNode) {
+  const { storage } = inner.engine;
+  const scan = storage.scan.bind(storage);
+  let release!: () => void;
+  const released = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  vi.spyOn(storage, 'scan').mockImplementation((range, given) => {
+    const rows = scan(range, given);
+    if (given?.limit === 1) return rows;
+    return { next: (rowsMax) => released.then(() => rows.next(rowsMax)), close: () => rows.close() };
+  });
+  onTestFinished(release);
+  return release;
+}
+
+async function start(options: StartNodeOptions = {}, onOpened?: (inner: RingfoldNode) => void) {
   let inner!: RingfoldNode;
   onNodeOpened((opened) => {
+    if (inner === undefined) onOpened?.(opened);
     inner ??= opened;
   });
   const node = await startRealNode({ partitions: 2, ...options });
@@ -51,22 +80,7 @@ async function start(options: StartNodeOptions = {}) {
       stderr: result.stderr.replaceAll(/\s+/g, ' '),
     };
   };
-  /** Holds the scans of builds, but not those with which a restore looks for a first row. */
-  const holdBuilds = () => {
-    const { storage } = inner.engine;
-    const scan = storage.scan.bind(storage);
-    let release!: () => void;
-    const released = new Promise<void>((resolve) => {
-      release = resolve;
-    });
-    vi.spyOn(storage, 'scan').mockImplementation((range, given) => {
-      const rows = scan(range, given);
-      if (given?.limit === 1) return rows;
-      return { next: (rowsMax) => released.then(() => rows.next(rowsMax)), close: () => rows.close() };
-    });
-    onTestFinished(release);
-    return release;
-  };
+  const holdBuilds = () => hold(inner);
   const grant = async (words: string[], token?: string) =>
     (await command(['access', 'grant', ...words], { token })).stdout.trim();
   return { node, inner, command, holdBuilds, grant };
@@ -157,26 +171,36 @@ describe('a restore', () => {
     expect((await command(['restore', backup])).said).toMatch(READY);
   });
 
-  it("waits for a model's own `email`, and only names its other views", async () => {
-    const own = (name: string) => defineIndex({ name, version: 1, of: customer, keys: () => ['all'] });
+  it.each([CITY, REGISTRATIONS])("waits for the model's own $kind", async (view) => {
     const backup = await backUp(await filled());
-    const { command, holdBuilds } = await start({ aggregates: [own('email'), own('city')] });
-    holdBuilds();
+    const { command, holdBuilds } = await start({ aggregates: [view] });
+    const release = holdBuilds();
+    let waits = 0;
     const { said } = await command(['restore', backup], {
       prepare(client) {
         const step = client.restoreBackup.bind(client);
         client.restoreBackup = async (...given) => {
           const { builds, ...answer } = await step(...given);
           if (!builds?.isComplete) return { ...answer, builds };
-          expect(builds.builds.find(({ name }) => name === 'email')).toMatchObject({ isNeeded: true });
+          if (++waits === 3) release();
+          // The built-in indexes are held too, and would keep the command waiting.
           return {
             ...answer,
-            builds: { ...builds, builds: builds.builds.filter(({ isNeeded }) => !isNeeded) },
+            builds: { ...builds, builds: builds.builds.filter(({ name }) => name === view.name) },
           };
         };
       },
     });
-    expect(said).toMatch(/The store is ready\. It still builds index 'city' version 1 \(0 %\)\. $/);
+    expect(said).toMatch(READY);
+    expect(waits).toBeGreaterThanOrEqual(3);
+  });
+
+  it("counts a model's own `email` as an index that orders need", async () => {
+    const own = defineIndex({ name: 'email', version: 1, of: customer, keys: () => ['all'] });
+    const { inner } = await start({ aggregates: [own] });
+    expect(inner.admin.describeThisNode().builds!.views).toContainEqual(
+      expect.objectContaining({ name: 'email', version: 1, isNeeded: true }),
+    );
   });
 
   it('ends if a needed index has stopped, and does not say that the store is ready', async () => {
@@ -240,4 +264,44 @@ it('a command that waits for an index shows its progress, and an import names it
   expect(said).toMatch(/The store is ready\. It still builds index 'tag' \(0 %\)\. $/);
   release();
   expect((await finding).exitCode).toBe(EXIT.notFound);
+});
+
+/** Restarts a filled node with another model, and holds its builds. */
+async function restartedWith(
+  aggregates: StartNodeOptions['aggregates'],
+  before?: (client: Client) => Promise<void>,
+) {
+  const options = { ephemeral: false, dataDir: await temporaryDirectory() };
+  const first = await filled(options);
+  await using client = connect(first.node.address);
+  await before?.(client);
+  await first.node.stop();
+  let release!: () => void;
+  const second = await start({ ...options, aggregates }, (inner) => {
+    release = hold(inner);
+  });
+  // The node cannot stop while a scan is held, and later hooks run first.
+  onTestFinished(release);
+  return { ...second, release };
+}
+
+it("an import does not call the store ready while the model's own index is being built", async () => {
+  const { command } = await restartedWith([CITY]);
+  const { said } = await command(['import', '-'], { stdin: ONE_LINE });
+  expect(said).toMatch(/The store is not ready yet\. It still builds index 'city' version 1/);
+});
+
+it('`status --wait` waits for the segments that a new model builds again', async () => {
+  const scored = customer.extend({ stateVersion: 1, initial: { score: 0 }, events: {} });
+  const { node, command, release } = await restartedWith([scored], async (client) => {
+    await client.segments.define('all', { did: 'registered' });
+    await expect.poll(() => client.segments.get('all')).toMatchObject({ status: 'live' });
+  });
+  const wait = ['status', '--wait', '--interval', '10ms', '--json'];
+  const held = await command([...wait, '--timeout', '50ms']);
+  expect(JSON.parse(held.stdout).waitsFor).toContainEqual(expect.stringMatching(/is building segments$/));
+  release();
+  expect((await command(wait)).exitCode).toBe(EXIT.ok);
+  await using client = connect(node.address);
+  expect(await client.segments.get('all')).toMatchObject({ status: 'live', count: 30 });
 });

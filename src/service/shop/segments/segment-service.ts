@@ -36,6 +36,7 @@ import { whyCutOff } from '../../routing/cut-off.js';
 import { contextOfPeer } from '../../routing/peer-context.js';
 import { HomeRouter } from './home-router.js';
 import type { PartitionSegments } from './partition-segments.js';
+import { hasCheckpoint } from './segments-checkpoint.js';
 import { SegmentsJob } from './segments-job.js';
 
 /** The methods of calls between nodes. */
@@ -124,6 +125,18 @@ export class SegmentService {
     return this.definitions.latest.segments.flatMap(({ name, predicate }) =>
       predicate instanceof RingfoldError ? { name, reason: String(predicate.details.reason) } : [],
     );
+  }
+
+  /** The hashes that builds must still cover in this node's partitions. A job that has yet to start counts as a build. */
+  get unbuiltHashes(): number {
+    const { segments } = this.definitions.latest;
+    const revision = Math.max(0, ...segments.map((segment) => segment.revision));
+    return this.partitions.owned().reduce((sum, partition) => {
+      if (segments.length === 0 && !mayHaveSegments(partition)) return sum;
+      const { start, end } = partition.range;
+      const { builtRevision = -1, nextHash = start } = this.running.get(partition.number)?.report ?? {};
+      return builtRevision < revision ? sum + Math.max(1, end - nextHash) : sum;
+    }, 0);
   }
 
   private async announce(partition: Partition): Promise<void> {
@@ -236,6 +249,16 @@ export class SegmentService {
       if (error.details.isBeingBuilt === undefined) throw error;
       return { parts: [{ ...part, builtRevision: -1 }], counts: [] };
     }
+  }
+}
+
+/** A node that has just started has not read the definitions yet, but its partitions have the job's checkpoint. */
+function mayHaveSegments(partition: Partition): boolean {
+  try {
+    return hasCheckpoint(partition.scope());
+  } catch {
+    // The copy is closing or damaged, which must not fail `status`.
+    return true;
   }
 }
 
