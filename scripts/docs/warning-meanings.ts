@@ -128,6 +128,9 @@ export const WARNING_MEANINGS: Readonly<Record<string, Readonly<Record<string, s
     'revision-shared': "Events with the same revision keep the file's order.",
     'revisions-missing': 'A stream has a gap, so a page may be missing.',
     'revisions-unusable': 'The column does not number the events of each stream.',
+    'stream-begins-late': "A stream's first revisions are missing.",
+    'stream-held-back':
+      'Lines of a dump were not imported, because an earlier event of their stream was refused.',
     'short-row': 'A row has fewer cells than the header.',
     'time-not-read:…': 'A second column with a time was not read.',
     'trait-currencies:…': 'A trait has amounts in several currencies, unconverted.',
@@ -231,8 +234,6 @@ export const WARNING_MEANINGS: Readonly<Record<string, Readonly<Record<string, s
     'payments-not-searched': 'Not all stored payments were searched, so one may count twice.',
     'refund-stays': 'A higher stored refund stays.',
     'stored-before': 'A program had already stored the order, which counts once.',
-    'stream-begins-late': "A stream's first revisions are missing.",
-    'stream-out-of-order': "A stream's events may be stored in the wrong order.",
     'time-stays': 'An event keeps its stored time.',
     'too-many-items': 'An order was stored without its items.',
     'tracked-before': 'Tracking had already stored the order, which counts once.',

@@ -23,6 +23,7 @@ const REGIONS: readonly (readonly [path: string, region: string])[] = [
   ['src/tools/import/read/', 'import-files'],
   ['src/tools/import/resolve/', 'import-matching'],
   ['src/tools/import/compare/lists/', 'import-lists'],
+  ['src/tools/import/write/dump-writer.ts', 'import-files'],
   ['src/tools/import/write/', 'import-lists'],
   ['src/tools/import/', 'import-sales'],
 ];

@@ -6,9 +6,9 @@ import type { Filter } from './call.js';
 export const filterAppends: Filter<CheckAppendsRequest, Promise<CheckAppendsResult>> =
   (check, access) => async (request, context) => {
     const caller = access.callerOf(context.principal);
-    const refusals = request.appends.map(({ aggregateType, events }): AppendCheck | undefined => {
+    const refusals = request.appends.map((append): AppendCheck | undefined => {
       try {
-        caller?.needToAppend(aggregateType, events);
+        caller?.needForAppend(append);
         return undefined;
       } catch (thrown) {
         return { status: 'refused', error: RingfoldError.from(thrown) };

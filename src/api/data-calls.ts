@@ -17,13 +17,14 @@ import { ALL } from '../core/access/account.js';
 import type { SearchContext } from '../core/access/authentication-gate.js';
 import { CUSTOMER } from '../core/access/caller.js';
 import type { CallContext, Consistency } from '../core/customer-store.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { LIMITS } from '../core/limits.js';
 import { needToSeeSchema, otherAggregatesFor, readableModel } from '../core/readable-model.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
 import { IDENTITY_AGGREGATE } from '../core/reserved-names.js';
 import { ACCESS_REPORT_CALLS } from './access-report-calls.js';
 import { filterAppends } from './append-rights.js';
-import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
+import { call, type LoggedRead, type Need, type OwnerRoute, table } from './call.js';
 import { CONSUMER_CALLS } from './consumer-calls.js';
 import { DIRECTORY_CALLS } from './directory-calls.js';
 import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
@@ -46,6 +47,12 @@ const WRITE_AT_OWNER: OwnerRoute<{ customerId: string; appendId: Uint8Array }> =
   effect: ({ appendId }) => (appendId.length > 0 ? 'idempotent' : 'not_idempotent'),
 };
 
+const SKIPPED_RULES: Need<{ skipsRules?: boolean }> = {
+  level: FEATURE_LEVELS.skippedRules,
+  to: 'skip rules',
+  when: ({ skipsRules }) => skipsRules === true,
+};
+
 /** The calls of proto/ringfold/v1/customer_store.proto. call.ts explains the fields. */
 export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
   get: call({
@@ -66,7 +73,8 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     retry: 'with_append_id',
     codec: appendCodec,
     route: WRITE_AT_OWNER,
-    right: (caller, { aggregateType, events }) => caller.needToAppend(aggregateType, events),
+    needs: [SKIPPED_RULES],
+    right: (caller, request) => caller.needForAppend(request),
     rightToSend: (caller) => caller.needAny('append'),
     exchangeField: 4,
   }),
@@ -89,6 +97,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     retry: 'with_append_id',
     codec: writeCodec,
     route: WRITE_AT_OWNER,
+    needs: [SKIPPED_RULES],
     right: (caller, request) => caller.needToWrite(request),
     rightToSend: (caller) => caller.needAnyWrite(),
     exchangeField: 9,

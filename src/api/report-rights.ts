@@ -14,6 +14,7 @@ import { SALE_EVENTS } from '../core/shop/sales/report.js';
 type Unchecked = Readonly<Record<string, unknown>>;
 
 export function needToStore(caller: Caller, report: Unchecked, model: Model): void {
+  if (Object(report.import).skipsRules) caller.needOperate();
   if (caller.has('append', CUSTOMER)) return;
   const customer = model.aggregate(CUSTOMER);
   const types = report.profile ? profileEvents(report) : saleEvents(report);

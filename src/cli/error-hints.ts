@@ -70,7 +70,10 @@ export function hintOf(
   if (code === 'INVALID_CHECKPOINT' && details.reason !== undefined) return checkpointHint(details);
   // The usual hints are about appends. These messages already say what to do.
   if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
-  if (code === 'REVISION_CONFLICT' && (command === 'values' || /`ringfold person`|--alone/.test(message)))
+  if (
+    code === 'REVISION_CONFLICT' &&
+    (command === 'values' || command === 'import' || /`ringfold person`|--alone/.test(message))
+  )
     return '';
   if (details.hasStopped !== undefined || (code === 'FOLD_FAILED' && (details.index ?? details.projection)))
     return 'see docs/reference/models.md#when-a-view-fails';

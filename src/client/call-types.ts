@@ -150,6 +150,8 @@ export interface AppendItem {
   expected?: Expected | undefined;
   /** Marks the events as imported, so that consumers can leave them out. */
   imported?: boolean | undefined;
+  /** For history: no rule and no unique index may refuse the events. It needs the right to operate. */
+  skipRules?: boolean | undefined;
   /**
    * Fails the append with CUSTOMER_REMOVED if the customer was removed after this position. Begin with 0; the error's
    * `details.removalPosition` is the value for the next attempt. See docs/reference/people.md.

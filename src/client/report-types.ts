@@ -108,6 +108,7 @@ export interface ImportedProfileReport extends ProfileReport {
     metadata: Readonly<Record<string, unknown>>;
     notRemovedAfter?: number | undefined;
     isDryRun?: boolean | undefined;
+    skipsRules?: boolean | undefined;
     /** Orders have left the customer, so the node retracts their billing names. */
     hasLostSales?: boolean | undefined;
     /** The withdrawals are an opt-out by this address, and are stored only for other persons who have it. */

@@ -129,6 +129,8 @@ export interface AppendRequest extends StreamEvents, RemovalGuarded {
   appendId: Uint8Array;
   /** Marks the events as imported. The mark is not part of the request's digest. */
   isImported?: boolean;
+  /** No rule and no unique index judges the events. Only an operator may ask for that. */
+  skipsRules?: boolean;
   /**
    * Expected revisions of the customer's other streams. If one does not hold, the append fails like one with a wrong
    * revision. Only Ringfold's own appends use this.
@@ -172,6 +174,8 @@ export interface WriteRequest extends RemovalGuarded {
   values: readonly ValueChange[];
   /** Marks the events as imported. */
   isImported?: boolean;
+  /** As in AppendRequest. */
+  skipsRules?: boolean;
 }
 
 /** Sets or deletes a value. */

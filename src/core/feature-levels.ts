@@ -24,6 +24,8 @@ export const FEATURE_LEVELS = {
   countedTimes: 13,
   /** A unique index refuses a taken key. Below this level it only reports duplicates. */
   uniqueKeys: 13,
+  /** An operator's append can skip the rules and the unique indexes. */
+  skippedRules: 13,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

@@ -129,6 +129,20 @@ describe.each([
     expect(await codeOf(take('eve', 'a'))).toBe('KEY_TAKEN');
   });
 
+  it('knows the key of an append that skips the rules at once, and does not refuse it', async () => {
+    await open();
+    const skipping = (customerId: string) =>
+      node.store.append(
+        anAppend(customerId, [anEvent(type, dataOf(['a']))], { aggregateType, skipsRules: true }),
+        anyCall,
+      );
+    await take('eve', 'other');
+    await skipping('ada');
+    await expect(take('eve', 'a')).rejects.toMatchObject(takenBy('ada', index, 'a'));
+    await skipping('bob');
+    expect(await holders(index, 'a')).toEqual(['ada', 'bob']);
+  });
+
   it('knows a key that a redaction has made, and frees the former one', async () => {
     await open();
     await take('ada', 'a');

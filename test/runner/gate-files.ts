@@ -80,7 +80,9 @@ export const LAWS: Files = {
   'An import loses no line and repeats none, and no field of a webhook crashes a node': [
     'features/webhooks/vendors',
     'cli/append-ids',
+    'tools/import/dump-order',
     'tools/import/framing',
+    'tools/import/skip-rules',
   ],
 };
 

@@ -34,6 +34,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
       parseTimeZone,
     )
     .option('--currency <code>', 'currency for amounts that have none, like EUR')
+    .option('--skip-rules', 'store history as it was, without rules and unique indexes; for operators')
     .option('--dry-run', 'show the first events and the reconciliation; change nothing')
     .option('--keep-going', 'continue after bad lines and list them at the end')
     .option('--refused <file>', 'like --keep-going; write the bad lines to this file')

@@ -25,6 +25,7 @@ const ITEM_FIELDS = [
   'appendId',
   'expected',
   'imported',
+  'skipRules',
   'notRemovedAfter',
 ];
 const SUCCEEDED = { ok: true } as const;

@@ -20,7 +20,7 @@ export function appendRequest(item: AppendItem): AppendRequest {
   checkText(item.customerId, 'the customer id');
   checkCustomerId(item.customerId);
   const { aggregateType, expected, events } = streamEvents(item);
-  const { customerId, appendId, imported, notRemovedAfter } = item;
+  const { customerId, appendId, imported, skipRules, notRemovedAfter } = item;
   const request: AppendRequest = {
     customerId,
     aggregateType,
@@ -30,10 +30,14 @@ export function appendRequest(item: AppendItem): AppendRequest {
   };
   if (notRemovedAfter !== undefined)
     request.notRemovedAfter = revisionNumber(notRemovedAfter, 'notRemovedAfter');
-  if (imported === undefined) return request;
-  if (typeof imported !== 'boolean') throw invalid(`imported must be true or false, not ${shown(imported)}`);
-  request.isImported = imported;
+  if (imported !== undefined) request.isImported = checkedFlag(imported, 'imported');
+  if (skipRules !== undefined) request.skipsRules = checkedFlag(skipRules, 'skipRules');
   return request;
+}
+
+function checkedFlag(value: boolean, name: string): boolean {
+  if (typeof value !== 'boolean') throw invalid(`${name} must be true or false, not ${shown(value)}`);
+  return value;
 }
 
 /** Builds the part of a request for one stream. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */

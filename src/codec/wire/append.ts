@@ -23,6 +23,7 @@ export function appendRequestFromWire(message: ringfold.v1.AppendRequest): Appen
     events: message.events.map(proposedEventFromWire),
   };
   if (message.isImported) request.isImported = true;
+  if (message.skipsRules) request.skipsRules = true;
   if (message.notRemovedAfter != null) request.notRemovedAfter = message.notRemovedAfter;
   if (message.guards.length > 0)
     request.guards = message.guards.map(({ aggregateType, expectedRevision }) => ({
@@ -40,6 +41,7 @@ export function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppend
     expectedRevision: expectedRevisionToWire(request.expected),
     events: request.events.map(proposedEventToWire),
     isImported: request.isImported || undefined,
+    skipsRules: request.skipsRules || undefined,
     notRemovedAfter: request.notRemovedAfter,
     guards: request.guards?.map(({ aggregateType, expected }) => ({
       aggregateType,

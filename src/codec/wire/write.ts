@@ -39,6 +39,7 @@ export function writeRequestFromWire(message: ringfold.v1.WriteRequest): WriteRe
     ),
     ...(message.notRemovedAfter != null && { notRemovedAfter: message.notRemovedAfter }),
     ...(message.isImported && { isImported: true }),
+    ...(message.skipsRules && { skipsRules: true }),
   };
 }
 
@@ -54,6 +55,7 @@ export function writeRequestToWire(request: WriteRequest): ringfold.v1.IWriteReq
     values: request.values as ValueChange[],
     notRemovedAfter: request.notRemovedAfter,
     isImported: request.isImported || undefined,
+    skipsRules: request.skipsRules || undefined,
   };
 }
 

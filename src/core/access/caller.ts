@@ -1,4 +1,4 @@
-import type { WriteRequest } from '../customer-store.js';
+import type { AppendRequest, WriteRequest } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import type { Model } from '../model/model.js';
 import { sourcesOfReason } from '../model/rule-errors.js';
@@ -108,7 +108,13 @@ export class Caller {
     throw this.lacks(rightOption('append', [...names].slice(0, NAMED_TYPES_MAX).join(',')));
   }
 
-  needToWrite({ streams, values }: WriteRequest): void {
+  needForAppend({ aggregateType, events, skipsRules }: AppendRequest): void {
+    if (skipsRules) this.needOperate();
+    this.needToAppend(aggregateType, events);
+  }
+
+  needToWrite({ streams, values, skipsRules }: WriteRequest): void {
+    if (skipsRules) this.needOperate();
     for (const { aggregateType, events } of streams) this.needToAppend(aggregateType, events);
     for (const { name } of values) this.needToWriteValue(name);
     if (streams.length === 0 && values.length === 0) this.need('append', CUSTOMER);

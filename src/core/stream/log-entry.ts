@@ -64,6 +64,8 @@ export interface AppendEntry extends EntryBase, RemovalGuarded {
   restoredVersion?: number;
   /** All keys that the entry adds to unique indexes, if its leader has checked them. It is never encoded. */
   newKeyHashes?: readonly number[];
+  /** The leader runs no rule and checks no unique key. It is never encoded. */
+  skipsRules?: boolean;
 }
 
 export interface StreamAppend {

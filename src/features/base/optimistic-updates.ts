@@ -26,7 +26,7 @@ export type StreamChange = Omit<StreamEvents, 'expected'> & Partial<StreamEvents
 /** One atomic write. Without streams, nothing is written. */
 export interface Change
   extends Omit<Recipient, 'customerId'>,
-    Partial<Pick<WriteRequest, 'appendId' | 'isImported'>> {
+    Partial<Pick<WriteRequest, 'appendId' | 'isImported' | 'skipsRules'>> {
   readonly streams: readonly StreamChange[];
 }
 
@@ -90,7 +90,7 @@ export class Updates {
     change: Change,
     context: CallContext,
   ): Promise<WriteResult | undefined> {
-    const { appendId = NO_BYTES, notRemovedAfter, isImported } = change;
+    const { appendId = NO_BYTES, notRemovedAfter, isImported, skipsRules } = change;
     const streams = change.streams.map(({ aggregateType, events, expected }) => {
       assert(
         revisions.has(aggregateType) === (expected === undefined),
@@ -102,7 +102,7 @@ export class Updates {
         expected: expected ?? unchanged({ revision: revisions.get(aggregateType) }),
       };
     });
-    const request = { customerId, appendId, streams, values: [], notRemovedAfter, isImported };
+    const request = { customerId, appendId, streams, values: [], notRemovedAfter, isImported, skipsRules };
     return await this.#readings.calls.write(request, context).catch(unlessConflict);
   }
 }

@@ -61,7 +61,7 @@ import { type ProfileParts, ProfileStreams, type ReadProfile } from './profile-s
 import { type ProfiledPerson, type Reconciled, Reconciler, type ReconcilerParts } from './reconciler.js';
 import { withoutRedactedListTags } from './redacted-list-tags.js';
 
-export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported'> {
+export interface ProfileRequest extends Recipient, Pick<WriteRequest, 'isImported' | 'skipsRules'> {
   readonly statement: ProfileStatement;
   /** Whether the customer is an account. Its first statement then registers it, even without `registeredAtMs`. */
   readonly isAccount: boolean;
@@ -251,7 +251,7 @@ export class ProfileWriter {
     { awaitsRestore }: { awaitsRestore: boolean },
     context: CallContext,
   ): Promise<DecidedOutcome | undefined> {
-    const { customerId, aloneAt, notRemovedAfter, isImported, message, metadata } = request;
+    const { customerId, aloneAt, notRemovedAfter, isImported, skipsRules, message, metadata } = request;
     const wanted = this.streams.wanted(customerId, async (own, reading) => {
       if (awaitsRestore && (await this.streams.overriddenIn(own, reading)).length > 0) return undefined;
       const isAlone =
@@ -267,7 +267,7 @@ export class ProfileWriter {
       const streams = [...(message ? [message.activity] : []), ...this.streams.streamsOf(profile, metadata)];
       const isOld = bringsOldConsent(profile.events, request.statement, this.#parts.clock.nowMs(), context);
       const { appendId } = message ?? {};
-      return { profile, streams, appendId, notRemovedAfter, isImported: isImported || isOld };
+      return { profile, streams, appendId, notRemovedAfter, isImported: isImported || isOld, skipsRules };
     };
     const { decision, written } = await this.#parts.updates.update(customerId, wanted, decide, context);
     const streams = written?.streams ?? [];

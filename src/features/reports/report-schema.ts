@@ -89,6 +89,7 @@ const importSchema = z.strictObject({
   metadata: z.record(z.string(), z.unknown()),
   notRemovedAfter: z.int().min(0).optional(),
   isDryRun: z.boolean().optional(),
+  skipsRules: z.boolean().optional(),
   hasLostSales: z.boolean().optional(),
   address: z.strictObject({ kind: z.enum(['email', 'phone']), value: z.string().min(1) }).optional(),
   consents: z.record(purpose, z.enum(['dated', 'undated', 'unasked'])).optional(),

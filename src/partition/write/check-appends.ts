@@ -84,7 +84,8 @@ async function prepare(
   { model, writes, hash, context }: CheckParts,
   append: AppendRequest,
 ): Promise<Prepared | IncomingWrite> {
-  const request = { customerId: append.customerId, appendId: append.appendId, streams: [append], values: [] };
+  const { customerId, appendId, skipsRules } = append;
+  const request = { customerId, appendId, streams: [append], values: [], skipsRules };
   // A real write is validated before its id is looked up, unless stages must see it first.
   const unstaged = meetsStages(model, request) ? undefined : writes.checkedEntry(request, context);
   const incoming = new IncomingWrite(model, request);

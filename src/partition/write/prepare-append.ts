@@ -49,8 +49,8 @@ export interface PrepareOptions {
  * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, UNKNOWN_EVENT, INVALID_EVENT, MODEL_OUTDATED
  */
 export function prepareAppend(request: AppendRequest, options: PrepareOptions): AppendEntry {
-  const { customerId, appendId } = request;
-  return prepareWrite({ customerId, appendId, streams: [request], values: NO_VALUES }, options);
+  const { customerId, appendId, skipsRules } = request;
+  return prepareWrite({ customerId, appendId, streams: [request], values: NO_VALUES, skipsRules }, options);
 }
 
 const NO_VALUES: readonly never[] = [];
@@ -91,6 +91,7 @@ function entryOf(request: WriteRequest, digest: Uint8Array, options: PrepareOpti
     streams,
     values: request.values.length === 0 ? NO_VALUES : valueWrites(request.values, nowMs),
     isStamped: true,
+    skipsRules: request.skipsRules,
   };
 }
 

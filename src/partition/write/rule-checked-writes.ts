@@ -87,6 +87,7 @@ export class RuleCheckedWrites {
   }
 
   concerns(entry: AppendEntry): boolean {
+    if (entry.skipsRules) return false;
     for (const stream of entry.streams) if (this.#isChecked(stream)) return !isRestatement(entry);
     return false;
   }
@@ -146,7 +147,7 @@ export class RuleCheckedWrites {
       const commit = newCommit(entry, stream, 0, NO_BYTES, customer, tombstone);
       const events = eventsOf(entry, commit);
       const rules = this.#rulesFor(stream);
-      if (this.#isChecked(stream)) {
+      if (this.concerns(entry)) {
         const stored = failure ?? (headOf(customer, aggregate.type) && state);
         const result =
           (rules &&

@@ -81,6 +81,7 @@ export class Intake {
       streams: [request],
       values: [],
       isImported: request.isImported,
+      skipsRules: request.skipsRules,
       notRemovedAfter: request.notRemovedAfter,
     };
     if (!meetsStages(this.options.model, write)) return await this.unstaged(APPEND, request, context);

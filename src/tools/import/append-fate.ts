@@ -1,4 +1,4 @@
-import type { RingfoldError } from '../../core/errors.js';
+import type { ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { NumberedAppend } from './imported-append.js';
 
 /**
@@ -20,3 +20,13 @@ export type Fate =
   | 'waiting'
   | RingfoldError;
 export type Fates = Map<NumberedAppend, Fate>;
+
+/**
+ * Errors that end the import, because every other line would get them too. Retryable errors end it as well, since the
+ * client has already retried them.
+ */
+const FATAL_CODES: readonly ErrorCode[] = ['CANCELLED', 'CLOSED', 'STORAGE_FAILED'];
+
+export function isFatal(error: RingfoldError): boolean {
+  return error.retryable || FATAL_CODES.includes(error.code);
+}

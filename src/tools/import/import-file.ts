@@ -8,6 +8,7 @@
  *   stored format.
  * - A customer's appends are written in the order of the file, or of a dump's revisions. Only corrections, the statements of list rows, and
  *   repeated names and email addresses may be written later.
+ * - A dump's stream is stored in order, or held back from its first refused event on (write/dump-writer.ts).
  * - A removed customer comes back only with a new record, or with `--on-removed restore`. If the whole person was
  *   removed, its older records stay out even with that option.
  * - A retry after a lost answer changes no count (write/retried-writes.ts).
@@ -22,9 +23,8 @@ import type { InputSource } from '../input/input-source.js';
 import { askBuilds, watchingBuilds } from '../terminal/builds.js';
 import { BadLines } from './bad-lines.js';
 import type { WritePolicy } from './compare/comparison.js';
-import { DumpContinuity } from './compare/dump-continuity.js';
 import { LeftOutOrders } from './compare/sales/left-out-orders.js';
-import { BATCH_DEADLINE_MS, type Connection, importStoreOf } from './import-store.js';
+import { BATCH_DEADLINE_MS, type Connection, type ImportStore, importStoreOf } from './import-store.js';
 import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } from './option-values.js';
 import type { FileNotes } from './read/file-notes.js';
 import { RefusedFile, refusedPathFor } from './report/bad-lines-file.js';
@@ -40,8 +40,10 @@ import { type ImportParts, runImport } from './run-import.js';
 import { AppendSender } from './write/append-sender.js';
 import { AppendWriter } from './write/append-writer.js';
 import type { DryRun } from './write/dry-run.js';
+import { DumpWriter } from './write/dump-writer.js';
 import { FormerBuyers } from './write/former-buyers.js';
 import { RetriedWrites } from './write/retried-writes.js';
+import { checkMaySkipRules, skippingRules } from './write/skip-rules.js';
 
 /** The options of `ringfold import`. */
 export interface ImportOptions extends MappingOptions {
@@ -52,6 +54,7 @@ export interface ImportOptions extends MappingOptions {
   asOf?: Date;
   dryRun?: boolean;
   identify?: boolean;
+  skipRules?: boolean;
   refused?: string;
   onChange: OnChange;
   onRemoved?: OnRemoved;
@@ -143,11 +146,13 @@ export class FileImport {
       stopped: this.#connection.stopped,
       keepGoing: this.#badLines.keepsGoing,
     };
-    const work = (client?: Client) =>
-      runImport(
+    const work = async (client?: Client) => {
+      if (client && this.#options.skipRules) await checkMaySkipRules(client, this.#connection.callOptions);
+      return await runImport(
         { ...fileOptions, hasCustomer: client && customerCheck(client, this.#connection.callOptions) },
         this.#stages(client, audience, dryRun),
       );
+    };
     const { failure } = await (dryRun?.withClient(this.#connection, work) ??
       this.#connection.withClient((client) => this.#followingBuilds(client, work)));
     const reconciliation = this.#reconciliation(
@@ -189,10 +194,20 @@ export class FileImport {
     const { read, resolved, compared, written } = this.#results;
     const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...this.#connection.callOptions };
     const writes = dryRun === undefined ? new RetriedWrites(client!) : undefined;
-    const store = writes?.store ?? dryRun!.storeFor(client && importStoreOf(client), callOptions);
+    const asAsked = (cluster: ImportStore) => (options.skipRules ? skippingRules(cluster) : cluster);
+    const planned = dryRun?.storeFor(client && asAsked(importStoreOf(client)), callOptions);
+    const store = planned ?? asAsked(writes!.store);
     const announced = client ? audience.around(store, client, callOptions) : store;
     const people = peopleChecks(dryRun?.peopleFor(client) ?? client!, callOptions, options);
-    const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people);
+    const dumps = new DumpWriter({
+      store,
+      planned,
+      callOptions,
+      badLines,
+      remarks: written.remarks,
+      onRemoved: options.onRemoved,
+    });
+    const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people, dumps);
     const sender = new AppendSender(writer, written, badLines, (append) => this.#preview?.add(append));
     const { streams, optOuts } = writer;
     const formerBuyers = new FormerBuyers({
@@ -205,7 +220,6 @@ export class FileImport {
     return {
       read,
       badLines,
-      continuity: new DumpContinuity(store, callOptions, compared.remarks, options.onRemoved === 'restore'),
       target: new ResolveStage(
         sender,
         { client, store, people, formerBuyers, optOuts, callOptions, streams, result: resolved, badLines },

@@ -40,11 +40,12 @@ export function importStoreOf(client: Client): ImportStore {
     report: (...given) => client.report(...given),
     async checkAppends(appends, options) {
       if (appends.length === 0) return [];
-      const items = appends.map(({ customerId, aggregate, appendId, events }) => ({
+      const items = appends.map(({ customerId, aggregate, appendId, events, skipRules }) => ({
         customerId,
         aggregate,
         appendId,
         events,
+        skipRules,
       }));
       const checks = await client.checkAppends(items, options);
       for (const check of checks) if (check.status === 'refused' && check.error.retryable) throw check.error;

@@ -61,13 +61,17 @@ export interface SourceRecord {
 export interface SortedPosition {
   /** The record's number in the order of the import. */
   readonly place: number;
-  /** Its stream and revision in the store that it comes from. */
+  /** Its stream in the store that it comes from. */
   readonly streamNumber: number;
-  readonly revision: number;
+  /**
+   * Its revision there, and how many events must be stored before it if it is the first append of its stream. Undefined
+   * if the column numbers the whole table.
+   */
+  readonly counted: { readonly revision: number; readonly earlierCountMin: number } | undefined;
   /** False if several such streams may go to one customer. */
   readonly isWholeStream: boolean;
-  /** How many events must be stored before it, at least, if it is the first append of its stream. */
-  readonly earlierCountMin: number;
+  /** Maps the later records of its stream ahead of their turn. */
+  readonly laterAppends: () => Iterable<ImportedAppend>;
 }
 
 /** A counter in the import's summary, and the digest under which a customer was counted in it. */
@@ -97,6 +101,8 @@ export interface NumberedAppend extends ImportedAppend {
   move?: 'in' | 'out' | undefined;
   /** How many of its events the model's filters have dropped. It is set when the node answers. */
   filteredEvents?: number;
+  /** The revision of its last event, if the node's answer has one. */
+  lastRevision?: bigint | undefined;
   /** The warnings in the node's answer. */
   warnings?: readonly ReportWarning[];
 }
@@ -124,11 +130,16 @@ export function hasUsedId(check: AppendCheck): check is Extract<AppendCheck, { o
 
 /** Returns the revision at which the events under an append's id begin, even if they differ from the append's own. */
 export function firstRevisionOf(outcome: AppendOutcome): bigint | undefined {
-  if (outcome.ok) return outcome.firstRevision;
+  return revisionOf('firstRevision', outcome);
+}
+
+export function revisionOf(
+  end: 'firstRevision' | 'lastRevision',
+  outcome: AppendOutcome,
+): bigint | undefined {
+  if (outcome.ok) return outcome[end];
   const { code, details } = outcome.error;
-  return code === 'APPEND_ID_REUSED' && details.firstRevision !== undefined
-    ? BigInt(String(details.firstRevision))
-    : undefined;
+  return code === 'APPEND_ID_REUSED' && details[end] !== undefined ? BigInt(String(details[end])) : undefined;
 }
 
 /** @throws BadLine */

@@ -1,17 +1,16 @@
 import { setImmediate } from 'node:timers/promises';
-import type { BadLines } from './bad-lines.js';
-import type { DumpContinuity } from './compare/dump-continuity.js';
+import type { BadLineReport, BadLines } from './bad-lines.js';
 import type { LeftOutOrders } from './compare/sales/left-out-orders.js';
 import type { ImportTarget } from './import-target.js';
 import { AppendGrouper } from './read/append-grouper.js';
 import { type FileOptions, readFile } from './read/read-file.js';
 import { LeftOut, RefusedLine } from './read/read-lines.js';
 import type { ReadResult } from './read/read-result.js';
+import { unplacedRowError } from './report/import-errors.js';
 
 export interface ImportParts {
   target: ImportTarget;
   leftOutOrders: LeftOutOrders;
-  continuity: DumpContinuity;
   read: ReadResult;
   badLines: BadLines;
 }
@@ -32,6 +31,8 @@ export async function runImport(options: FileOptions, parts: ImportParts): Promi
     // Appends in flight may still be acknowledged, and must be counted.
     await target.settle().catch(() => undefined);
     return { failure };
+  } finally {
+    parts.read.notes.dump?.close();
   }
 }
 
@@ -40,8 +41,11 @@ async function addAppends(options: FileOptions, parts: ImportParts): Promise<voi
   const { target, read, badLines } = parts;
   const { tally, notes, times } = read;
   const grouper = new AppendGrouper();
+  let unplaced: BadLineReport | undefined;
   for await (const { items, lineCount } of readFile(options, notes)) {
-    if (notes.sortedBy !== undefined) await parts.continuity.check(items);
+    // A dump is sorted once it is read. A row that was refused until then may belong anywhere in any stream.
+    if (notes.sortedBy !== undefined && unplaced !== undefined)
+      throw unplacedRowError(unplaced, options.fileName);
     for (const item of items) {
       // The lines of a sorted dump come in any order, and would move the progress back and forth.
       read.lines = notes.sortedBy === undefined ? item.lineNumber : lineCount;
@@ -65,6 +69,7 @@ async function addAppends(options: FileOptions, parts: ImportParts): Promise<voi
     }
     if (badLines.stoppedAt !== undefined) break;
     read.lines = lineCount;
+    if (notes.sortedBy === undefined) unplaced = badLines.first;
     // Yield to the event loop, or rows that are already in memory would delay signals and progress.
     await setImmediate(undefined, { signal: options.stopped });
   }

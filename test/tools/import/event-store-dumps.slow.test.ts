@@ -216,7 +216,7 @@ describe('the order of a dump', () => {
     const events = [{ type: 'order-placed', key: 'order-{no}', data }];
     const rows = [2, 1, 0].map((revision) => `${stream},${revision},7,${10 * (revision + 1)}`);
     const mapping = { customerId: 'stream', revision: 'seq', currency: 'EUR', events };
-    await importing(mapping, ['stream,seq,no,total', ...rows].join('\n'), '--on-change', 'correct');
+    await importing(mapping, ['stream,seq,no,total', ...rows, ''].join('\n'), '--on-change', 'correct');
     const amounts = (await eventsOf(stream, 'customer')).map(({ data }) => Object(data).total.amountMinor);
     expect(amounts.reduce((sum, amount) => sum + amount)).toBe(3000);
   });
@@ -259,7 +259,15 @@ describe('the order of a dump', () => {
     events: [{ type: 'Counted', key: '{n}', data: { n: { column: 'n', as: 'integer' } } }],
   };
   it.each<[string, object, string, string[], number[], string]>([
-    ['a column that the mapping names', { revision: 'seq' }, 'seq', ['10', '9'], [1, 0], 'earlier revisions'],
+    ['a serial column that the mapping names', { revision: 'seq' }, 'seq', ['20', '9'], [1, 0], ''],
+    [
+      'a usual column that the mapping names',
+      { revision: 'version' },
+      'version',
+      ['10', '9'],
+      [1, 0],
+      'earlier revisions',
+    ],
     ['each of several streams of a customer', {}, 'stream_id,version', ['a,2', 'a,1', 'b,1'], [1, 0, 2], ''],
     ['the file, without a column for the stream', {}, 'version', ['2', '1'], [0, 1], ''],
     [
@@ -321,9 +329,20 @@ describe('the order of a dump', () => {
   ])('follows %s', async (_, more, header, rows, numbers, note) => {
     const owner = newStream();
     const lines = [`owner,n,${header}`, ...rows.map((row, at) => `${owner},${at},${row}`)];
-    const { notes } = await importing({ ...TABLE, ...more }, lines.join('\n'));
+    const { notes } = await importing({ ...TABLE, ...more }, `${lines.join('\n')}\n`);
     expect(await numbersOf(owner)).toEqual(numbers);
     expect(notes).toEqual(note === '' ? '' : expect.stringContaining(note));
+  });
+
+  it.each([
+    ['are serial if no two streams share one', (stream: number) => [stream + 1, stream + 21], ''],
+    ['have gaps if two streams share one', () => [1, 21], expect.stringContaining('lacks the revision')],
+  ])('has positions that %s', async (_, positionsOf, expected) => {
+    const rows = range(0, 10).flatMap((at) => {
+      const owner = newStream();
+      return positionsOf(at).map((position) => ({ owner, n: position, position }));
+    });
+    expect((await importing({ ...TABLE, revision: 'position' }, linesOf(rows))).notes).toEqual(expected);
   });
 
   it('follows a vague name despite a gap if the mapping takes the whole data', async () => {
@@ -350,7 +369,7 @@ describe('a dump in several files', () => {
     return notes;
   };
   const BEGINS_LATE = expect.stringContaining('neither in the file nor stored');
-  const OUT_OF_ORDER = expect.stringContaining('the order is wrong');
+  const OUT_OF_ORDER = expect.stringMatching(/^error: .*remove the stream/);
 
   it('needs no warning if the oldest comes first', async () => {
     expect(await notesOf([0, 3], [3, 6], [5, 9], [0, 9])).toEqual(['', '', '', '']);
@@ -372,7 +391,7 @@ describe('a dump in several files', () => {
     expect((await importing(FEED, file)).notes).toBe('');
   });
 
-  it('warns twice if the newest comes first', async () => {
+  it('warns if the newest comes first, and refuses the older one', async () => {
     expect(await notesOf([3, 6], [0, 3])).toEqual([BEGINS_LATE, OUT_OF_ORDER]);
   });
 
@@ -409,12 +428,12 @@ describe('a dump in several files', () => {
     const warnings = [];
     for (const [from, to, onRemoved] of parts) {
       const { notes } = await importing(FEED, feedOf(entriesOf(stream, from, to)), '--on-removed', onRemoved);
-      warnings.push(/the order is wrong|neither in the file/.test(notes) ? notes : '');
+      warnings.push(/remove the stream|neither in the file/.test(notes) ? notes : '');
     }
     expect(warnings).toEqual(expected);
   });
 
-  it('warns of a skipped file, and when the whole dump fills the hole', async () => {
+  it('warns of a skipped file, and does not let the whole dump fill the hole', async () => {
     expect(await notesOf([0, 3], [6, 9], [0, 9])).toEqual(['', BEGINS_LATE, OUT_OF_ORDER]);
   });
 });

@@ -214,7 +214,8 @@ class AppendRequest(_Message):
     is_imported: bool
     guards: Sequence[StreamGuard]
     not_removed_after: int
-    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., append_id: bytes | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ..., space: str | None = ..., is_imported: bool | None = ..., guards: Sequence[StreamGuard] | None = ..., not_removed_after: int | None = ...) -> None: ...
+    skips_rules: bool
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., append_id: bytes | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ..., space: str | None = ..., is_imported: bool | None = ..., guards: Sequence[StreamGuard] | None = ..., not_removed_after: int | None = ..., skips_rules: bool | None = ...) -> None: ...
 
 class StreamGuard(_Message):
     aggregate_type: str
@@ -565,7 +566,8 @@ class WriteRequest(_Message):
     space: str
     not_removed_after: int
     is_imported: bool
-    def __init__(self, *, customer_id: str | None = ..., append_id: bytes | None = ..., streams: Sequence[WriteRequest.Stream] | None = ..., values: Sequence[ValueChange] | None = ..., space: str | None = ..., not_removed_after: int | None = ..., is_imported: bool | None = ...) -> None: ...
+    skips_rules: bool
+    def __init__(self, *, customer_id: str | None = ..., append_id: bytes | None = ..., streams: Sequence[WriteRequest.Stream] | None = ..., values: Sequence[ValueChange] | None = ..., space: str | None = ..., not_removed_after: int | None = ..., is_imported: bool | None = ..., skips_rules: bool | None = ...) -> None: ...
 
 class ValueChange(_Message):
     name: str

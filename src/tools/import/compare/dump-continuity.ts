@@ -1,126 +1,98 @@
-import type { AppendCheck, CallOptions, StreamHead } from '../../../client/types.js';
-import { counted } from '../../../lib/text/printable.js';
-import type { Remark } from '../../../sources/remark.js';
+/**
+ * Decides whether a dump's new event may follow a stored event that the file has not shown before it. The store does not
+ * keep a dump's revisions, so the evidence is the rest of the file, the number of stored events, and their times.
+ */
+import type { CallOptions, RecordedEvent } from '../../../client/types.js';
+import { RingfoldError } from '../../../core/errors.js';
 import { followingId } from '../append-ids.js';
 import { type ImportStore, unlessRefused } from '../import-store.js';
-import type { NumberedAppend, SortedPosition } from '../imported-append.js';
-import { LeftOut, type ReadItem, RefusedLine } from '../read/read-lines.js';
-import type { Remarks } from '../report/remarks.js';
+import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
+import { readRange } from '../read-range.js';
 
-const BEGINS_LATE: Remark = {
-  code: 'stream-begins-late',
-  text: (count) =>
-    `The earlier revisions of ${counted(count, 'stream')} are neither in the file nor stored. If they are in another file, import the oldest file first, or all as one: a later import appends its events at the end.`,
-};
+const CHECKED_APPENDS_MAX = 500;
+/** A row's time is often the start of its transaction, so a higher serial number may have a somewhat earlier time. */
+const SERIAL_TIME_SLACK_MS = 3_600_000;
 
-const OUT_OF_ORDER: Remark = {
-  code: 'stream-out-of-order',
-  text: (count) =>
-    `In ${counted(count, 'stream')}, new events follow stored events that do not precede them in the dump. If those are later revisions, the order is wrong: remove these customers, and import the whole dump as one file with a new --source.`,
-};
+const REBUILD = 'remove the stream, and import its whole history with --on-removed restore';
+const LATER_STORED = `has a later event already. To put this one in its place, ${REBUILD}`;
+const LATER_UNKNOWN = `has imported events that seem to be later, and that this file lacks. If they are earlier, add them to the file. Otherwise ${REBUILD}`;
+const WRITTEN_BY_OTHER =
+  'has an event from another program, which this one would follow. Append it yourself. If the order does not matter, import it without a column for "revision"';
 
-/** What the checks have shown about a stream of the dump. */
-interface Progress {
-  readonly lastRevision: number;
-  /** Whether one of its events was not stored yet. */
-  readonly hasNew: boolean;
+function outOfOrder({ aggregate, customerId }: NumberedAppend, reason: string): RingfoldError {
+  const message = `the ${aggregate} stream of customer ${JSON.stringify(customerId)} ${reason}`;
+  return new RingfoldError('REVISION_CONFLICT', message, { details: { aggregate, customerId } });
+}
+
+export function writtenByOther(append: NumberedAppend): RingfoldError {
+  return outOfOrder(append, WRITTEN_BY_OTHER);
 }
 
 /**
- * Warns if the streams of a dump do not continue the stored ones. Sorting orders only one file, and events can only be
- * appended, so files that come in the wrong order cannot be put right.
+ * Returns why the append cannot be stored at the end of its stream, or undefined if it can.
+ * @param head the stream's last revision
  */
-export class DumpContinuity {
-  readonly #store: ImportStore;
-  readonly #callOptions: CallOptions;
-  readonly #remarks: Remarks;
-  readonly #restoresRemoved: boolean;
-  /** By stream number; `settled` if there is nothing more to find. The limit of a sorted dump bounds it. */
-  readonly #progress = new Map<number, Progress | 'settled'>();
-
-  constructor(store: ImportStore, callOptions: CallOptions, remarks: Remarks, restoresRemoved: boolean) {
-    this.#store = store;
-    this.#callOptions = callOptions;
-    this.#remarks = remarks;
-    this.#restoresRemoved = restoresRemoved;
+export async function orderRefusal(
+  store: ImportStore,
+  append: NumberedAppend,
+  head: bigint,
+  options: CallOptions,
+): Promise<RingfoldError | undefined> {
+  const { customerId, aggregate, expected, events } = append;
+  const { counted, isWholeStream } = append.record.sorted!;
+  if (await hasLaterStored(store, append, options)) return outOfOrder(append, LATER_STORED);
+  let last: RecordedEvent | undefined;
+  try {
+    const afterRevision = head === 0n ? undefined : head - 1n;
+    [last] = await readRange(store, { customerId, aggregate, afterRevision, toRevision: head }, options);
+  } catch (thrown) {
+    return unlessRefused(thrown) ?? RingfoldError.from(thrown);
   }
-
-  /** Call it before the items are sent. */
-  async check(items: readonly ReadItem[]): Promise<void> {
-    const appends = items.filter((item) => this.#needsCheck(item));
-    if (appends.length === 0) return;
-    const checks = await this.#store.checkAppends(appends, this.#callOptions).catch(unlessRefused);
-    if (checks === undefined) return;
-    const removed = appends.filter((_, at) => this.#restoresRemoved && checks[at]!.status === 'removed');
-    const restores = await this.#checkRestores(removed);
-    for (const [at, append] of appends.entries())
-      await this.#judge(append, restores.get(append) ?? checks[at]!, restores.has(append));
-  }
-
-  /** A removed event is restored under a derived id, and under the next one after each further removal. */
-  async #checkRestores(removed: readonly NumberedAppend[]): Promise<Map<NumberedAppend, AppendCheck>> {
-    const restores = new Map<NumberedAppend, AppendCheck>();
-    let left = removed;
-    for (let number = 1; left.length > 0; number++) {
-      const items = left.map((append) => ({
-        ...append,
-        appendId: followingId(append.appendId, 'restored', number),
-      }));
-      const checks = await this.#store.checkAppends(items, this.#callOptions).catch(unlessRefused);
-      for (const [at, check] of checks?.entries() ?? []) restores.set(left[at]!, check);
-      left = left.filter((_, at) => checks?.[at]?.status === 'removed');
-    }
-    return restores;
-  }
-
-  /** Returns the number of revisions that a removal took. A stream that begins again continues their numbers. */
-  async #removedCount({ customerId, aggregate }: NumberedAppend, head: StreamHead): Promise<number> {
-    if (head.status === 'found')
-      for await (const { revision } of this.#store.read(customerId, {
-        ...this.#callOptions,
-        aggregate,
-        limit: 1,
-      }))
-        return Number(revision);
-    return revisionCountOf(head);
-  }
-
-  #needsCheck(item: ReadItem): item is NumberedAppend {
-    if (item instanceof LeftOut || item instanceof RefusedLine || item.record.sorted === undefined)
-      return false;
-    // The built-in customer orders its events by time, and may be stored under another id.
-    return item.aggregate !== 'customer' && this.#progress.get(item.record.sorted.streamNumber) !== 'settled';
-  }
-
-  async #judge(append: NumberedAppend, check: AppendCheck, isRestore: boolean): Promise<void> {
-    const sorted = append.record.sorted!;
-    const { streamNumber, revision } = sorted;
-    const progress = this.#progress.get(streamNumber);
-    // A repeat within the file may have been stored by this very import.
-    if (progress === 'settled' || progress?.lastRevision === revision || check.status === 'refused') return;
-    const isNew = check.status === 'new';
-    let remark: Remark | undefined;
-    if (progress === undefined && isNew) {
-      const removedCount = isRestore ? await this.#removedCount(append, check.head) : 0;
-      remark = remarkOnStart(sorted, check.head, revisionCountOf(check.head) - removedCount);
-    } else if (progress?.hasNew && check.status === 'stored') remark = OUT_OF_ORDER;
-    if (remark !== undefined) this.#remarks.add(remark, append);
-    const isSettled = remark !== undefined || (isNew && check.head.status !== 'found');
-    const hasNew = isNew || progress?.hasNew === true;
-    this.#progress.set(streamNumber, isSettled ? 'settled' : { lastRevision: revision, hasNew });
-  }
+  if (last !== undefined && !last.imported) return writtenByOther(append);
+  if (!isWholeStream) return undefined;
+  // This is NaN unless both events have a time of their own.
+  const advanceMs = Number(events[0]!.occurredAt) - Number(last?.isTimeGiven ? last.occurredAt : undefined);
+  const hasTooMany = async () =>
+    counted!.revision <= head && counted!.revision <= head - (await firstRevisionOf(store, append, options));
+  // The file's previous event is stored and is not the last one, or the stream is too long for this revision.
+  const isLate =
+    typeof expected === 'bigint' || (counted !== undefined && (await hasTooMany()))
+      ? !(advanceMs > 0)
+      : counted === undefined && advanceMs < -SERIAL_TIME_SLACK_MS;
+  return isLate ? outOfOrder(append, LATER_UNKNOWN) : undefined;
 }
 
-/** Compares the first revision that the file has of a stream with the number of stored events. */
-function remarkOnStart(
-  { revision, isWholeStream, earlierCountMin }: SortedPosition,
-  head: StreamHead,
-  storedCount: number,
-): Remark | undefined {
-  if (storedCount < earlierCountMin) return BEGINS_LATE;
-  return isWholeStream && head.status === 'found' && revision < storedCount ? OUT_OF_ORDER : undefined;
+async function hasLaterStored(store: ImportStore, append: NumberedAppend, options: CallOptions) {
+  let some: ImportedAppend[] = [];
+  for (const later of append.record.sorted!.laterAppends()) {
+    if (some.push({ ...later, customerId: append.customerId }) < CHECKED_APPENDS_MAX) continue;
+    if (await isAnyStored(store, some, options)) return true;
+    some = [];
+  }
+  return await isAnyStored(store, some, options);
 }
 
-function revisionCountOf(head: StreamHead): number {
-  return Number(head.revision ?? -1n) + 1;
+/** A removed event is restored under a derived id, and under the next one after each further removal. */
+async function isAnyStored(store: ImportStore, appends: readonly ImportedAppend[], options: CallOptions) {
+  let left = appends;
+  for (let number = 0; left.length > 0; number++) {
+    const items = left.map((one) =>
+      number === 0 ? one : { ...one, appendId: followingId(one.appendId, 'restored', number) },
+    );
+    const checks = await store.checkAppends(items, options);
+    if (checks.some(({ status }) => status === 'stored')) return true;
+    left = left.filter((_, at) => checks[at]!.status === 'removed');
+  }
+  return false;
+}
+
+/** A stream that begins again after a removal continues its revisions. */
+async function firstRevisionOf(
+  store: ImportStore,
+  { customerId, aggregate }: NumberedAppend,
+  options: CallOptions,
+) {
+  for await (const { revision } of store.read(customerId, { ...options, aggregate, limit: 1 }))
+    return revision;
+  return 0n;
 }

@@ -10,6 +10,8 @@ export class FileNotes {
   otherSheets: readonly string[] = [];
   /** The column with the revisions by which a dump is sorted. */
   sortedBy: string | undefined;
+  /** Holds the rows of a dump. The write stage reads ahead in them, so it is closed only when the import ends. */
+  dump: { close(): void } | undefined;
   readonly columns = new ColumnUse();
   /** The lines taken from the input, including lines that were read ahead and are not imported yet. */
   linesRead = 0;

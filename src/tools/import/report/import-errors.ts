@@ -1,9 +1,14 @@
-import { RingfoldError } from '../../../core/errors.js';
+import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import { fileError } from '../../input/text-file.js';
 import type { BadLineReport } from '../bad-lines.js';
 import type { ImportTotals } from './import-totals.js';
 
 const AGAIN = 'import the file again: nothing is stored twice.';
+const REMEDIES: Partial<Record<ErrorCode, string>> = {
+  APPEND_ID_REUSED: 'Settle the conflict',
+  REVISION_CONFLICT: 'Settle the conflict',
+  RULE_REFUSED: 'Correct the line, or add --skip-rules if it is history,',
+};
 
 /** Returns the error for an import that has stopped at a bad line. */
 export function stopError(stoppedAt: BadLineReport, fileName: string, totals: ImportTotals): RingfoldError {
@@ -16,9 +21,14 @@ export function stopError(stoppedAt: BadLineReport, fileName: string, totals: Im
 function outcomeBefore({ lineNumber, error, record }: BadLineReport, totals: ImportTotals): string {
   if (totals.doneEvents + totals.correctedEvents === 0) return 'Nothing was imported.';
   const after = totals.lines > lineNumber ? `, and perhaps some after it (up to ${totals.lines})` : '';
-  const remedy = error.code === 'APPEND_ID_REUSED' ? 'Settle the conflict' : 'Correct the line';
+  const remedy = REMEDIES[error.code] ?? 'Correct the line';
   if (record.sorted !== undefined) return `A part of the dump was imported. ${remedy} and ${AGAIN}`;
   return `The lines before it were imported${after}. ${remedy} and ${AGAIN}`;
+}
+
+export function unplacedRowError({ lineNumber }: BadLineReport, fileName: string): RingfoldError {
+  const message = `${fileName} line ${lineNumber} has no readable stream and revision, so no other line is sure to be in order. Nothing was imported. Correct or delete the line, and import the whole dump again`;
+  return new RingfoldError('INVALID_ARGUMENT', message, { details: { file: fileName, line: lineNumber } });
 }
 
 /** A dry run lists all bad lines, but ends as the import would: with the error of the first one. */

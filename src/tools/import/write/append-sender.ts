@@ -1,8 +1,8 @@
-import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
+import { RingfoldError } from '../../../core/errors.js';
 import { customerHash } from '../../../core/hash.js';
 import { isReserved } from '../../../core/reserved-names.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
-import type { Fates } from '../append-fate.js';
+import { type Fates, isFatal } from '../append-fate.js';
 import type { BadLines } from '../bad-lines.js';
 import { isRestatedContact, storedUnchanged } from '../compare/restated-contacts.js';
 import type { ImportTarget } from '../import-target.js';
@@ -13,12 +13,6 @@ import type { WriteResult } from './write-result.js';
 
 /** The number of batches in flight at a time. */
 const LANE_COUNT = 8;
-
-/**
- * Errors that end the import, because every other line would get them too. Retryable errors end it as well, since the
- * client has already retried them.
- */
-const FATAL_CODES: readonly ErrorCode[] = ['CANCELLED', 'CLOSED', 'STORAGE_FAILED'];
 
 /** Sends the appends of a file, several batches at a time, and counts their outcomes. */
 export class AppendSender implements ImportTarget {
@@ -101,8 +95,4 @@ export class AppendSender implements ImportTarget {
     if (!this.#badLines.keepsGoing)
       for (const lane of this.#lanes) lane.endBefore(record.sorted ? 0 : lineNumber);
   }
-}
-
-function isFatal(error: RingfoldError): boolean {
-  return error.retryable || FATAL_CODES.includes(error.code);
 }

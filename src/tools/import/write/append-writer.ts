@@ -5,6 +5,7 @@
  * 1. Lines of an export are restored unchanged.
  * 2. Values that the model refuses are repaired or left out (invalid-fields/).
  * 3. The lines are compared with the store, and the resulting appends are sent. After a conflict, this step repeats.
+ *    A dump takes it once for each event of a stream (dump-writer.ts).
  * 4. The node decides on the dated statements of list rows.
  * 5. Opt-outs go on to the other customers with their addresses.
  *
@@ -25,6 +26,7 @@ import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { streamOf } from '../imported-append.js';
 import { DeduplicatingWriter } from './deduplicating-writer.js';
+import type { DumpWriter } from './dump-writer.js';
 import { FormerHolderLocks, type Lock } from './former-holder-locks.js';
 import { GuardedWrites, type PeopleChecks } from './guarded-writes.js';
 import { SideFieldRepairer } from './invalid-fields/side-field-repairer.js';
@@ -44,6 +46,7 @@ export class AppendWriter {
   /** Undefined in a dry run that reaches no node. */
   readonly optOuts: OptOuts | undefined;
   readonly #people: PeopleChecks | undefined;
+  readonly #dumps: DumpWriter | undefined;
   readonly #repairer: ValueRepairer;
   readonly #sideFields: SideFieldRepairer;
   readonly #writer: DeduplicatingWriter;
@@ -63,6 +66,7 @@ export class AppendWriter {
     policy: WritePolicy,
     compared: CompareResult,
     people?: PeopleChecks,
+    dumps?: DumpWriter,
   ) {
     const writes = new GuardedWrites(store, callOptions, people);
     const streams = new StoredStreams(store, callOptions);
@@ -79,6 +83,7 @@ export class AppendWriter {
         asOfMs: policy.asOfMs,
       });
     this.#people = people;
+    this.#dumps = dumps;
     this.#changedLines = changedLines;
     this.#writes = writes;
     this.#repairer = new ValueRepairer(store, callOptions);
@@ -98,7 +103,10 @@ export class AppendWriter {
     await this.#writer.applyOnRemovedExportLines(removed, fates);
     await this.#repairer.repair(others);
     await this.#sideFields.repair(others);
-    await this.#locks.during((lock) => this.#writeInRounds(others.filter(hasContent), fates, lock));
+    const send = (some: readonly NumberedAppend[]) =>
+      this.#locks.during((lock) => this.#writeInRounds(some, fates, lock));
+    const due = others.filter(hasContent);
+    await (due.some(({ record }) => record.sorted) ? this.#dumps!.write(due, fates, send) : send(due));
     await this.#sales.retractNames(others);
     await this.#statements.write(this.#lists.statementsOf(others), fates);
     await this.#statements.stateWithdrawals(fates, this.#people?.identities);

@@ -8,7 +8,7 @@ import type { WritePolicy } from '../compare/comparison.js';
 import { KnownAppends } from '../compare/known-appends.js';
 import type { StoredStreams } from '../compare/stored-streams.js';
 import type { ImportStore } from '../import-store.js';
-import { firstRevisionOf, hasUsedId, type NumberedAppend } from '../imported-append.js';
+import { firstRevisionOf, hasUsedId, type NumberedAppend, revisionOf } from '../imported-append.js';
 import type { GuardedWrites } from './guarded-writes.js';
 import { explained } from './invalid-fields/explain-refusal.js';
 
@@ -94,7 +94,7 @@ export class DeduplicatingWriter {
       for (const [at, append] of left.entries()) {
         const outcome = outcomes[at];
         if (outcome === undefined) fates.set(append, 'removed');
-        else if (recordDropped(append, outcome)) fates.set(append, 'filtered');
+        else if (recordAnswer(append, outcome)) fates.set(append, 'filtered');
         else if (this.#isRepeat(append, outcome)) {
           repeats.set(items[at]!, firstRevisionOf(outcome)!);
           fates.set(append, 'repeated');
@@ -115,7 +115,7 @@ export class DeduplicatingWriter {
     const reused = new Map<NumberedAppend, RingfoldError>();
     for (const [at, append] of appends.entries()) {
       const outcome = outcomes[at]!;
-      if (recordDropped(append, outcome)) fates.set(append, 'filtered');
+      if (recordAnswer(append, outcome)) fates.set(append, 'filtered');
       // Another order, or an earlier release, has stored the same name.
       else if (!outcome.ok && append.billedOn !== undefined && firstRevisionOf(outcome) !== undefined)
         known.set(append, firstRevisionOf(outcome)!);
@@ -150,8 +150,9 @@ export class DeduplicatingWriter {
   }
 }
 
-/** Records what the model's filters and the state's limits have dropped, and returns whether the filters dropped all. */
-function recordDropped(append: NumberedAppend, outcome: AppendOutcome): boolean {
+/** Records the node's answer in the append, and returns whether the model's filters have dropped all its events. */
+function recordAnswer(append: NumberedAppend, outcome: AppendOutcome): boolean {
+  append.lastRevision = revisionOf('lastRevision', outcome);
   if (outcome.ok && outcome.warnings !== undefined) append.warnings = outcome.warnings;
   if (!outcome.ok || outcome.filteredEvents === undefined) return false;
   append.filteredEvents = outcome.filteredEvents;

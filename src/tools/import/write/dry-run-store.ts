@@ -79,6 +79,8 @@ export class DryRunStore implements ImportStore {
   readonly #restored = new OccurrenceCounter();
   /** Has each key that a planned append takes, both alone and with its customer. */
   readonly #keys = new OccurrenceCounter();
+  /** By the events of an item. */
+  readonly #foreseen = new WeakMap<object, AppendCheck>();
 
   constructor(node: CheckedStore, callOptions: CallOptions) {
     this.#node = node;
@@ -94,14 +96,23 @@ export class DryRunStore implements ImportStore {
     return checks.map((check, at) => this.#withPlanned(check, items[at]!));
   }
 
+  /** Checks items together that will be appended one by one, so that the rules see the earlier ones of each stream. */
+  async foresee(items: readonly AppendItem[], options?: CallOptions): Promise<void> {
+    const first = items.filter((item) => !this.#hasPlanned(item));
+    for (const [at, check] of (await this.#node.checkAppends(first, options)).entries())
+      if (check.status === 'new') this.#foreseen.set(first[at]!.events, check);
+  }
+
   async appendMany(items: readonly AppendItem[], options?: CallOptions): Promise<AppendOutcome[]> {
-    const checks = await this.#node.checkAppends(items, options);
+    const asked = items.filter(({ events }) => !this.#foreseen.has(events));
+    const answers = await this.#node.checkAppends(asked, options);
+    const checks = new Map(asked.map((item, at) => [item, answers[at]!]));
     // The streams in which the rules have seen other events than this store has planned.
     const diverged = new Set(
-      items.filter((item, at) => hasRules(checks[at]!) && this.#hasPlanned(item)).map(streamOf),
+      asked.filter((item) => hasRules(checks.get(item)!) && this.#hasPlanned(item)).map(streamOf),
     );
-    return items.map((item, at) => {
-      const check = this.#withPlanned(checks[at]!, item);
+    return items.map((item) => {
+      const check = this.#withPlanned(checks.get(item) ?? this.#foreseen.get(item.events)!, item);
       if (check.status === 'refused') return { ok: false, error: check.error };
       if (check.status !== 'new') return check.outcome;
       const error =

@@ -5,7 +5,7 @@ import { isJunkEmail } from '../../../core/shop/email-address.js';
 import { decideFromEvents } from '../../../core/shop/profile/lists/statement-outcome.js';
 import { counted } from '../../../lib/text/printable.js';
 import { statementIn } from '../compare/lists/row-statement.js';
-import type { Connection, ImportStore } from '../import-store.js';
+import type { Connection } from '../import-store.js';
 import type { IdentifyingClient } from '../resolve/retried-identify.js';
 import { type CheckedStore, DryRunStore } from './dry-run-store.js';
 
@@ -82,7 +82,7 @@ export class DryRun {
     }
   }
 
-  storeFor(cluster: CheckedStore | undefined, callOptions: CallOptions): ImportStore {
+  storeFor(cluster: CheckedStore | undefined, callOptions: CallOptions): DryRunStore {
     this.#store = new DryRunStore(cluster ?? EMPTY_STORE, callOptions);
     return this.#store;
   }

@@ -6,9 +6,10 @@ import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { takesWholeData } from '../../../../sources/mapping.js';
 import { customerIdOf } from '../../../../sources/record-events.js';
 import type { Remark } from '../../../../sources/remark.js';
+import type { ImportedAppend } from '../../imported-append.js';
 import { LeftOut, type ReadItem, type ReadLines, RefusedLine } from '../read-lines.js';
 import type { MapperOptions, RecordMapper } from './record-mapper.js';
-import type { RevisionColumns } from './revision-columns.js';
+import { isUsualRevisionName, type RevisionColumns } from './revision-columns.js';
 import { RevisionSorter, type SortedRow, type SourcePosition } from './revision-sorter.js';
 import type { Row } from './row-gatherer.js';
 
@@ -16,6 +17,10 @@ import type { Row } from './row-gatherer.js';
 const CHUNK_ROWS_MAX = 500;
 const CHUNK_LENGTH_MAX = 512 * 1024;
 const OWN_EVENT = "with the event store's own events";
+/** So many streams that count for themselves are almost sure to share a revision. */
+const SERIAL_STREAMS_MIN = 10;
+const CUT_OFF =
+  'it lacks a line end, so its last value may be cut off. Dump the events again, or end the line if it is whole';
 
 const revisionsUnusable = (column: string): Remark => ({
   code: 'revisions-unusable',
@@ -32,7 +37,7 @@ const REVISION_SHARED: Remark = {
 const REVISIONS_MISSING: Remark = {
   code: 'revisions-missing',
   text: (count) =>
-    `The file lacks the revision before ${counted(count, 'record')}. If a page is missing, put all pages into one file, because a later import appends its events at the end. Ignore this if the column numbers the whole table.`,
+    `The file lacks the revision before ${counted(count, 'record')}. If a page is missing, put all pages into one file, because a later import appends its events at the end.`,
 };
 
 /** Reads a dump of another event store. The rows wait until the file has ended, and are mapped in the order of revisions. */
@@ -47,6 +52,9 @@ export class DumpReader {
   #streamsAreCustomers = true;
   /** Some stores count from 0 and others from 1. Only a revision 0 shows which. */
   #countsFromZero = false;
+  /** The column numbers the whole table, so a gap in a stream means nothing. */
+  #isSerial = false;
+  #quietMapper: RecordMapper | undefined;
 
   constructor(columns: RevisionColumns, mapper: RecordMapper, options: MapperOptions) {
     this.#columns = columns;
@@ -58,6 +66,8 @@ export class DumpReader {
 
   /** Keeps a row for later. A row that has no place in the order is returned at once, as refused or left out. */
   add(row: Row): ReadItem[] {
+    if (row.mayBeCutOff && !this.#columns.isGuessed)
+      return [new RefusedLine(row.lineNumber, row.text, CUT_OFF, true)];
     const record = this.#mapper.usableRecordOf(row);
     if (record === undefined) return this.#mapper.itemsOf({ rows: [row], rowCount: 1 });
     try {
@@ -74,6 +84,10 @@ export class DumpReader {
   /** Maps the rows that were kept. @param lineCount the lines of the whole file */
   *end(lineCount: number): Generator<ReadLines> {
     const isSorted = this.#checkRevisions();
+    this.#isSerial =
+      !this.#countsFromZero &&
+      (this.#sorter.streamCount >= SERIAL_STREAMS_MIN || !isUsualRevisionName(this.#columns.revision)) &&
+      !this.#sorter.sharesRevisions();
     let items: ReadItem[] = [];
     let place = 0;
     let length = 0;
@@ -144,7 +158,7 @@ export class DumpReader {
     return keys.replace(COLUMN_IN_KEY, (_, column: string) => record.text(column));
   }
 
-  #itemsOf({ row, position, previousRevision }: SortedRow, place: number): ReadItem[] {
+  #itemsOf({ row, position, previousRevision, laterRows }: SortedRow, place: number): ReadItem[] {
     if (row.problem === OWN_EVENT) return [new LeftOut(row.lineNumber, OWN_EVENT)];
     const items = this.#mapper.itemsOf({ rows: [row], rowCount: 1 });
     const [first] = items;
@@ -152,9 +166,23 @@ export class DumpReader {
     // An earlier row of the file may have been left out.
     const earlierCountMin =
       position.revision - (this.#countsFromZero && previousRevision === undefined ? 0 : 1);
-    first.record.sorted = { ...position, place, isWholeStream: this.#streamsAreCustomers, earlierCountMin };
-    if (position.revision > (previousRevision ?? position.revision) + 1) this.#remark(REVISIONS_MISSING, row);
+    first.record.sorted = {
+      place,
+      streamNumber: position.streamNumber,
+      counted: this.#isSerial ? undefined : { revision: position.revision, earlierCountMin },
+      isWholeStream: this.#streamsAreCustomers,
+      laterAppends: () => this.#appendsOf(laterRows!()),
+    };
+    if (!this.#isSerial && position.revision > (previousRevision ?? position.revision) + 1)
+      this.#remark(REVISIONS_MISSING, row);
     return items;
+  }
+
+  *#appendsOf(rows: Iterable<Row>): Generator<ImportedAppend> {
+    this.#quietMapper ??= this.#mapper.withoutNotes();
+    for (const row of rows)
+      for (const item of this.#quietMapper.itemsOf({ rows: [row], rowCount: 1 }))
+        if (!(item instanceof LeftOut || item instanceof RefusedLine)) yield item;
   }
 
   #remark(remark: Remark, row: Row): void {

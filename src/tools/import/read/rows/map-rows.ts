@@ -51,21 +51,18 @@ async function* mapSingleRows(
     if (record?.cells(mapping.customerId) !== undefined) {
       const columns = revisionColumnsOf(record, mapping);
       dump = columns && new DumpReader(columns, mapper, options);
+      options.notes.dump = dump;
       mayBeDump = false;
     }
     return dump?.add(row) ?? mapper.itemsOf({ rows: [row], rowCount: 1 });
   };
   let lineCount = 0;
-  try {
-    for await (const chunk of chunks) {
-      lineCount = chunk.lineCount;
-      const items = await mapper.storedIds.map(chunk.rows, itemsOf);
-      yield { items, lineCount: dump === undefined ? lineCount : 0 };
-    }
-    if (dump !== undefined) yield* dump.end(lineCount);
-  } finally {
-    dump?.close();
+  for await (const chunk of chunks) {
+    lineCount = chunk.lineCount;
+    const items = await mapper.storedIds.map(chunk.rows, itemsOf);
+    yield { items, lineCount: dump === undefined ? lineCount : 0 };
   }
+  if (dump !== undefined) yield* dump.end(lineCount);
 }
 
 async function* mapGathered(

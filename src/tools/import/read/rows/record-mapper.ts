@@ -8,7 +8,7 @@ import type { NamedMapping } from '../../../../sources/ready/index.js';
 import { checkTableOf } from '../../../../sources/ready/other-tables.js';
 import { hasLocalNumber, LOCAL_NUMBERS, withLocalNumbers } from '../../../../sources/ready/vendor-proofs.js';
 import type { AppendIds } from '../../append-ids.js';
-import type { FileNotes } from '../file-notes.js';
+import { FileNotes } from '../file-notes.js';
 import { LeftOut, type ReadItem, RefusedLine } from '../read-lines.js';
 import { mapRecord } from './map-record.js';
 import { type GatheredRecord, ROWS_OF_RECORD_MAX, type Row } from './row-gatherer.js';
@@ -66,6 +66,11 @@ export class RecordMapper {
     this.#copiedColumns = sales === undefined ? copiedColumnsOf(mapping) : [];
     this.#withLocalNumbers = withLocalNumbers(options.chosen);
     options.notes.mapping = name;
+  }
+
+  /** Returns a mapper for looking ahead, whose remarks are not reported. */
+  withoutNotes(): RecordMapper {
+    return new RecordMapper(this.#format, { ...this.#options, notes: new FileNotes() });
   }
 
   /** @throws BadLine */

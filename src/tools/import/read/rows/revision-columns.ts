@@ -1,5 +1,6 @@
 import type { Names } from '../../../../sources/columns.js';
 import { isList } from '../../../../sources/customer-list-cells.js';
+import { plainWord } from '../../../../sources/labels-and-booleans.js';
 import type { MappedRecord } from '../../../../sources/mapped-record.js';
 import { type Mapping, takesWholeData } from '../../../../sources/mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES } from '../../../../sources/ready/index.js';
@@ -34,6 +35,10 @@ export interface RevisionColumns {
 export function mayReadDump({ name, mapping }: NamedMapping): boolean {
   if (mapping.revision !== undefined) return true;
   return !READY_MAPPING_NAMES.includes(name) && mapping.rowsOf === undefined && !isList(mapping);
+}
+
+export function isUsualRevisionName(names: Names): boolean {
+  return [names].flat().some((name) => REVISION_COLUMNS.map(plainWord).includes(plainWord(name)));
 }
 
 /** Returns undefined if the record is not from an event store. */

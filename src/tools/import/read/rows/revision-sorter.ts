@@ -3,7 +3,7 @@ import { type Row, rowOf, spooledRow } from './row-gatherer.js';
 import { Spool } from './spool.js';
 
 /**
- * Each record takes about 50 bytes of memory, and each stream about 100 more.
+ * Each record takes about 50 bytes of memory, and each stream about 200 more.
  * @limit import Records in a dump that is sorted by revision. The file is refused before anything is stored. Split it by
  * stream, or into parts with ascending revisions.
  */
@@ -22,6 +22,8 @@ export interface SortedRow {
   readonly position: { readonly streamNumber: number; readonly revision: number } | undefined;
   /** The revision of the row before it in its stream. */
   readonly previousRevision: number | undefined;
+  /** Yields the rows after it in its stream. */
+  readonly laterRows?: () => Iterable<Row>;
 }
 
 /**
@@ -46,6 +48,10 @@ export class RevisionSorter {
     return this.#streams.length;
   }
 
+  get streamCount(): number {
+    return this.#streamNumbers.size;
+  }
+
   /** @throws INVALID_ARGUMENT past the limit */
   add(row: Row, position: SourcePosition | undefined): void {
     if (this.#streams.length === this.#recordsMax) {
@@ -65,6 +71,20 @@ export class RevisionSorter {
       if (this.#isSameStream(before, index) && this.#revisions[before] === this.#revisions[index])
         yield [this.#rowAt(before), this.#rowAt(index)];
     }
+  }
+
+  /** Whether two streams have the same revision. */
+  sharesRevisions(): boolean {
+    const revisions = this.#revisions;
+    const byRevision = Uint32Array.from(revisions.keys())
+      .filter((index) => this.#streams[index] !== NO_STREAM)
+      .sort((a, b) => revisions[a]! - revisions[b]!);
+    return byRevision.some((index, at) => {
+      const before = byRevision[at - 1];
+      return (
+        before !== undefined && revisions[before] === revisions[index] && !this.#isSameStream(before, index)
+      );
+    });
   }
 
   /** Returns a row whose revision follows a gap in its stream, if there is one. */
@@ -98,6 +118,7 @@ export class RevisionSorter {
         row: this.#rowAt(index),
         position: { streamNumber, revision: this.#revisions[index]! },
         previousRevision: hasPrevious ? this.#revisions[before] : undefined,
+        laterRows: () => this.#rowsAfter(at),
       };
     }
   }
@@ -109,6 +130,14 @@ export class RevisionSorter {
 
   close(): void {
     this.#spool.close();
+  }
+
+  *#rowsAfter(at: number): Generator<Row> {
+    const sorted = this.#sort();
+    for (const index of sorted.subarray(at + 1)) {
+      if (!this.#isSameStream(sorted[at]!, index)) return;
+      yield this.#rowAt(index);
+    }
   }
 
   #sort(): Uint32Array {

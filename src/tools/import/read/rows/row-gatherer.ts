@@ -20,6 +20,8 @@ export interface Row {
   readonly problem?: string;
   /** The text is only the beginning of the row, or could not be decoded. */
   readonly isPartial?: boolean;
+  /** The table ends in the last cell of this row, without a closing quote or a line end. */
+  readonly mayBeCutOff?: boolean;
 }
 
 /** Adjacent rows with the same record name, such as an order number. */

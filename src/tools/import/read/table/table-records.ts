@@ -16,6 +16,7 @@ export interface TableRecord {
   readonly problem?: string;
   /** The text is only the beginning of the row, or could not be decoded. */
   readonly isPartial?: boolean;
+  readonly mayBeCutOff: boolean;
 }
 
 /**
@@ -162,7 +163,8 @@ export class TableRecords {
     const problem = unreadable?.problem ?? ownProblem ?? (isCutOff ? CUT_OFF : undefined);
     const isPartial = unreadable !== undefined || problem === CUT_OFF;
     const [lineNumber, lastLineNumber] = [lines[0]!.number, lines.at(-1)!.number];
-    records.push({ lineNumber, lastLineNumber, cells, text, problem, isPartial });
+    const mayBeCutOff = problem === undefined && !lines.at(-1)!.terminated && !text.endsWith('"');
+    records.push({ lineNumber, lastLineNumber, cells, text, problem, isPartial, mayBeCutOff });
   }
 }
 
