@@ -156,8 +156,11 @@ describe('ringfold status --wait', () => {
   it('keeps asking a node that is down, but only until --timeout, and not one that refuses', async () => {
     const members = cluster();
     let refusals = 0;
-    members.refuse = () => (++refusals < 10 ? new RingfoldError('UNAVAILABLE', 'it is down') : undefined);
-    expect((await wait(members)).exitCode).toBe(EXIT.ok);
+    const adminAt = (address: string) => {
+      if (++refusals < 10) throw new RingfoldError('UNAVAILABLE', 'the connection was refused');
+      return members.at(address);
+    };
+    expect((await run(['status', '--wait', '--interval', '1ms'], { adminAt })).exitCode).toBe(EXIT.ok);
 
     members.refuse = () => new RingfoldError('UNAVAILABLE', 'it is down');
     expect(await wait(members, '--timeout', '5ms')).toMatchObject({

@@ -53,10 +53,11 @@ export function addStatusCommand(program: Command, parts: ProgramParts): void {
     )
     .addHelpText('after', EXAMPLES);
   setAction<StatusOptions>(command, parts, (session, options) =>
-    withAdmin(session, parts, options, (admin) => {
-      if (options.wait) return awaitRestart(session, parts, options, admin);
-      return options.watch ? watchStatus(session, parts, options, admin) : showStatus(session, parts, admin);
-    }),
+    options.wait
+      ? awaitRestart(session, parts, options)
+      : withAdmin(session, parts, options, (admin) =>
+          options.watch ? watchStatus(session, parts, options, admin) : showStatus(session, parts, admin),
+        ),
   );
 }
 
@@ -119,9 +120,11 @@ async function watchStatus(
 async function awaitRestart(
   session: Session,
   parts: ProgramParts,
-  { interval, timeout = STALL_MS_DEFAULT }: StatusOptions,
-  admin: AdminClient,
+  options: StatusOptions,
 ): Promise<ExitCode> {
+  const { interval, timeout = STALL_MS_DEFAULT } = options;
+  // Connect in each round, because connecting fails while the node is down.
+  const ask = () => withAdmin(session, parts, options, (admin) => askStatus(session, parts, admin));
   const progress = startProgress(session, 'waiting:');
   const seen = new Set<string>();
   let progressAtMs = performance.now();
@@ -131,7 +134,7 @@ async function awaitRestart(
   try {
     for (; ; await pause(session, interval)) {
       const earlier = status;
-      status = await askStatus(session, parts, admin).catch((thrown: unknown) => {
+      status = await ask().catch((thrown: unknown) => {
         const error = RingfoldError.from(thrown);
         if (!error.retryable || isOverdue()) throw error;
         progress.update(0, printable(error.message));
