@@ -48,7 +48,7 @@ export interface Steps {
   readonly clock?: ClusterTime;
   /** Holds calls back until the cluster has admitted the node's model. */
   readonly admission?: CallGate;
-  readonly router: Router | undefined;
+  readonly router: Pick<Router, 'route' | 'routeStream'> | undefined;
   readonly fallback?: Fallback;
 }
 

@@ -457,7 +457,7 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
       catalog,
       clock: engine.clock,
       admission,
-      router: undefined,
+      router: { route: (_, local) => this.router.gated(local), routeStream: (_, local) => local },
     });
     const { slowMs = Number.POSITIVE_INFINITY } = settings;
     this.slowRequests = new SlowRequests(clock, logger, slowMs, { model: parts.model, routes });

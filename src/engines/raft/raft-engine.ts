@@ -29,6 +29,7 @@ import { ClusterMembership } from './cluster/cluster-membership.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
 import { ClusterState } from './cluster/cluster-state-machine.js';
 import { CurrentPlacement } from './cluster/current-placement.js';
+import { FoundingWait } from './cluster/founding-wait.js';
 import { KnownCluster } from './cluster/known-cluster.js';
 import { MemberHealthMonitor } from './cluster/member-health-monitor.js';
 import { identityAtStart, readIdentity } from './cluster/node-identity.js';
@@ -100,6 +101,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private readonly stopping = new AbortController();
   private readonly readiness: RaftReadiness;
   private readonly oldCopy: OldCopyGuard;
+  private readonly foundingWait: FoundingWait;
   private localPartitions: LocalPartitions | undefined;
 
   /** @throws NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED */
@@ -199,8 +201,10 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const model = parts.model.previous === undefined ? summaryOf(parts.model) : [];
     const member = new ClusterMembership({ ...common, parts, settings, model, opening, proposals, raise });
     const { replaceAfterMs, concurrentMoves, splitSizeBytes } = settings;
+    this.foundingWait = new FoundingWait(cluster);
     const reconciler = new Reconciler({
       ...common,
+      founding: this.foundingWait,
       groups,
       judge,
       placement,
@@ -260,8 +264,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.peers.follow(() => reconciler.markChanged());
     const { introductions } = member;
     this.callGate = new OtherClusterGuard({
-      clock,
-      cluster,
+      ...common,
+      founding: this.foundingWait,
       health: this.health,
       isNewStore,
       partitions: () => this.partitions.all(),
@@ -288,6 +292,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
         judge.tick();
         this.reconciler.tick();
         this.readiness.poll();
+        this.foundingWait.poll(placement);
         this.callGate.poll();
       }),
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
@@ -322,7 +327,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   }
 
   get unreadyReasons(): string[] {
-    return this.readiness.unreadyReasons;
+    return this.readiness.unreadyReasons.concat(this.foundingWait.reason() ?? []);
   }
 
   get isPartlyReady(): boolean {
@@ -375,6 +380,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
       await this.opening.begin();
       this.oldCopy.tick();
       for (const partition of partitions.all()) await partition.checkTruncations();
+      if (this.settings.bootstrap) await this.foundingWait.begin(this.settings.join, this.callGate);
       // Only a node that is set up for a cluster pays for the wait.
       if (this.transport.isAuthenticated) await this.callGate.holdFirstCalls();
     } catch (thrown) {

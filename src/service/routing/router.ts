@@ -94,7 +94,7 @@ export class Router {
   /** Adds the call's route to its local handler. */
   route(call: AnyCall, local: Submit, fallback?: Fallback): Submit {
     const { route } = call;
-    if (route === 'any_node' && !call.isFolded) return call.readsPartitions ? this.#gated(local) : local;
+    if (route === 'any_node' && !call.isFolded) return call.readsPartitions ? this.gated(local) : local;
     const routed: Submit = (request, context, reply) => {
       const recovering = new RoutedReply(recover, request, context, reply);
       if (route === 'any_node' || context.isForOwner) local(request, context, recovering);
@@ -128,9 +128,9 @@ export class Router {
               askOwner: () => askOwner(failure, request, context),
             });
     if (route === 'any_node' || call.methodName === DATA_CALLS.restore.methodName) return routed;
-    if (!hasRuns(call)) return this.#gated(routed);
+    if (!hasRuns(call)) return this.gated(routed);
     const inRun = this.#inRun(call, routed, fallback);
-    return this.#gated((request, context, reply) => {
+    return this.gated((request, context, reply) => {
       const owner = context.isForOwner ? undefined : this.#directOwner(route, request);
       if (owner === undefined) local(request, context, new RoutedReply(recover, request, context, reply));
       else inRun(owner, request as GetRequest, context, reply);
@@ -138,7 +138,7 @@ export class Router {
   }
 
   /** Makes a call pass the engine's gate. A restore does not, because it is meant for a new cluster. */
-  #gated(next: Submit): Submit {
+  gated(next: Submit): Submit {
     const { callGate } = this.engine;
     if (callGate === undefined) return next;
     return (request, context, reply) => {

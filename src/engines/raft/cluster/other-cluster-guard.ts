@@ -26,6 +26,7 @@ export const NEW_STORE_MS = 10_000;
 export interface OtherClusterGuardOptions {
   clock: Clock;
   cluster: Pick<KnownCluster, 'record' | 'others'>;
+  founding: { reason(): string | undefined };
   health: NodeHealth;
   isNewStore: boolean;
   partitions: () => Iterable<{ hasRows(): Promise<boolean> }>;
@@ -45,18 +46,18 @@ export class OtherClusterGuard implements CallGate {
   }
 
   get isOpen(): boolean {
-    return this.#hold === undefined && this.#blockedBy === undefined;
+    return this.#hold === undefined && this.#blockedBy === undefined && !this.#options.founding.reason();
   }
 
   async pass(): Promise<void> {
     await this.#hold;
-    if (this.#blockedBy === undefined) return;
-    throw new RingfoldError('UNAVAILABLE', `this node is sick: ${this.#blockedBy}`);
+    const reason = this.#blockedBy ?? this.#options.founding.reason();
+    if (reason !== undefined) throw new RingfoldError('UNAVAILABLE', `this node does not serve: ${reason}`);
   }
 
   /** Makes an empty node's calls wait until former peers have had time to greet it. Call it before clients connect. */
   async holdFirstCalls(): Promise<void> {
-    if (!this.#isLone || !(await this.#isEmpty())) return;
+    if (!this.#isLone || !(await this.isEmpty())) return;
     this.#hold = new Promise((resolve) => {
       this.#release = resolve;
     });
@@ -69,7 +70,7 @@ export class OtherClusterGuard implements CallGate {
 
   async greet({ clusterId, expectedNodeId }: ForeignGreeting): Promise<void> {
     const { clock, health } = this.#options;
-    if (!this.#isLone || (this.#blockedBy === undefined && !(await this.#isEmpty()))) return;
+    if (!this.#isLone || (this.#blockedBy === undefined && !(await this.isEmpty()))) return;
     this.#greetedAtMs = clock.monotonicMs();
     health.set(
       'other_cluster',
@@ -104,7 +105,7 @@ export class OtherClusterGuard implements CallGate {
     );
   }
 
-  async #isEmpty(): Promise<boolean> {
+  async isEmpty(): Promise<boolean> {
     const { clock, isNewStore } = this.#options;
     if (isNewStore && clock.monotonicMs() - this.#startedAtMs < NEW_STORE_MS) return true;
     if (this.#hasRows) return false;

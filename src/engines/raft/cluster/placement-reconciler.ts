@@ -21,6 +21,7 @@ export interface ReconcilerOptions {
   logger: Logger;
   groups: Pick<GroupRuntime, 'replicas' | 'isQuarantined'>;
   placement: Pick<CurrentPlacement, 'wantedOf'>;
+  founding: { reason(): string | undefined };
   membership: Pick<Membership, 'members'>;
   judge: Pick<
     HealthJudge,
@@ -141,7 +142,7 @@ export class Reconciler {
   }
 
   private viewOf({ group, log }: Replica, health: GroupView['health']): GroupView | undefined {
-    const { clock, placement, groups, judge } = this.options;
+    const { clock, placement, groups, judge, founding } = this.options;
     const { raft } = log!;
     const wanted = placement.wantedOf(group);
     if (wanted === undefined) return undefined;
@@ -156,7 +157,7 @@ export class Reconciler {
       commitIndex: raft.commit,
       wanted,
       health,
-      unelectableNodeIds: judge.unelectableNodeIds,
+      unelectableNodeIds: founding.reason() ? wanted.voters : judge.unelectableNodeIds,
       quarantined: new Set(quarantined),
       isChangePending: raft.isConfigurationPending || raft.isTransferring,
       hasCommittedInTerm: raft.hasCommittedInTerm,

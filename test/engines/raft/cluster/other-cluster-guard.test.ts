@@ -22,6 +22,7 @@ function startGuard({ isNewStore = false, hasRows = false } = {}) {
   const cluster = { record: {} as ClusterRecord, others: () => [] };
   const partitions = () => [{ hasRows: async () => hasRows }];
   const guard = new OtherClusterGuard({
+    founding: { reason: () => undefined },
     clock,
     cluster,
     health: new NodeHealth(silentLogger),
