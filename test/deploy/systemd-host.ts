@@ -1,6 +1,8 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
+import { codeBlocks } from '../docs/markdown.js';
 import { type FinishedCommand, finished } from '../support/ringfold-process.js';
 
 /** systemd's search path, which is also the `PATH` of a service. */
@@ -29,12 +31,41 @@ const PREPARE = `
   echo ready
   read -r _`;
 
+/** Returns the blocks of the guide that a test file runs. */
+export function guideBlocks(testFile: string): string[] {
+  return codeBlocks('docs/guides/systemd.md')
+    .filter(({ attributes }) => attributes['tested-by'] === `test/deploy/${testFile}`)
+    .map(({ text }) => text);
+}
+
+/** The values of each `NAME=VALUE` in a unit or an environment file. */
+export type Settings = Partial<Record<string, string[]>>;
+
+export function settingsIn(text: string): Settings {
+  const settings: Settings = {};
+  for (const [, name, value] of text.matchAll(/^ *(\w+)=(.*)$/gm))
+    settings[name!] = [...(settings[name!] ?? []), value!];
+  return settings;
+}
+
+/** What systemd would run for a unit. */
+export interface Service {
+  readonly command: readonly string[];
+  readonly environment: Record<string, string>;
+  readonly user: string;
+  readonly directories: readonly string[];
+  /** Those of the unit's file and its drop-ins. */
+  readonly settings: Settings;
+}
+
 /** A new machine with `ringfold` installed, made of a mount and a network namespace. systemd does not run on it. */
 export class SystemdHost {
   private readonly pid: number;
 
-  static async open(): Promise<SystemdHost> {
-    const holder = spawn('unshare', ['--mount', '--net', 'bash', '-ec', PREPARE, 'bash', process.execPath]);
+  /** @param inNetwork runs a command in the machine's network namespace */
+  static async open(inNetwork: readonly string[] = ['unshare', '--net']): Promise<SystemdHost> {
+    const [command, ...words] = [...inNetwork, 'unshare', '--mount', 'bash', '-ec', PREPARE, 'bash'];
+    const holder = spawn(command, [...words, process.execPath]);
     onTestFinished(() => void holder.kill('SIGKILL'));
     const outcome = await Promise.race([once(holder.stdout, 'data'), finished(holder)]);
     if (!Array.isArray(outcome)) throw new Error(`the namespace could not be prepared: ${outcome.stderr}`);
@@ -61,6 +92,31 @@ export class SystemdHost {
       if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid!, 'SIGKILL');
     });
     return child;
+  }
+
+  /** Lets systemd load a service, with its drop-ins and specifiers, and creates its directories. */
+  async prepare(name: string): Promise<Service> {
+    const { stdout } = await this.run(`SYSTEMD_LOG_LEVEL=debug systemd-analyze verify ${name}.service`);
+    const loaded = (key: string) =>
+      [...stdout.matchAll(new RegExp(`^\\s+${key}: (.*)$`, 'gm'))].map(([, value]) => value!);
+    const read = (path: string) => readFileSync(this.path(path), 'utf8');
+    const variables = settingsIn(
+      [...loaded('Environment'), ...loaded('EnvironmentFile').map(read)].join('\n'),
+    );
+    const environment = Object.fromEntries(
+      Object.entries(variables).map(([key, values]) => [key, values!.at(-1)!]),
+    );
+    const command = loaded('-> ExecStart:\\s+Command Line')[0]!
+      .split(' ')
+      .map((word) => word.replace(/^"\\\$\{(\w+)\}"$/, (_, key) => environment[key]!));
+    const user = loaded('User')[0]!;
+    const directories = [
+      ...loaded('StateDirectory').map((directory) => `/var/lib/${directory}`),
+      ...loaded('LogsDirectory').map((directory) => `/var/log/${directory}`),
+    ];
+    await this.run(`install -d -o ${user} -m 700 ${directories.join(' ')}`);
+    const settings = settingsIn([...loaded('Fragment Path'), ...loaded('DropIn Path')].map(read).join('\n'));
+    return { command, environment, user, directories, settings };
   }
 
   /** Runs a script as root, in the clone. Fails if a command does. */

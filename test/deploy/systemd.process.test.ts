@@ -7,11 +7,10 @@ import { describe, expect, it } from 'vitest';
 import { CONFIG_OPTIONS } from '../../src/config.js';
 import { secretVariableOf } from '../../src/core/shop/write-keys.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
-import { codeBlocks } from '../docs/markdown.js';
 import { hasNamespaces } from '../support/network-namespaces.js';
 import { hasProgram } from '../support/not-tested.js';
 import { finished } from '../support/ringfold-process.js';
-import { SystemdHost } from './systemd-host.js';
+import { guideBlocks, type Service, SystemdHost, settingsIn } from './systemd-host.js';
 
 const UNITS = '/etc/systemd/system';
 /** systemd-analyze rates a service from 0 to 100; one without any sandbox has 96. */
@@ -21,7 +20,7 @@ import { z } from 'zod';
 const events = { visited: { schema: z.object({}), fold: (count: number) => count + 1 } };
 export default defineAggregate({ type: 'visits', stateVersion: 1, initial: 0, events });`;
 
-const GUIDE = codeBlocks('docs/guides/systemd.md').map(({ text }) => text);
+const GUIDE = guideBlocks('systemd.process.test.ts');
 /** This step of the guide needs a running node. */
 const isGrant = (block: string) => block.includes('access grant');
 
@@ -31,9 +30,9 @@ describe.skipIf(!canRun)('the systemd units', () => {
   it('pass the checks of systemd-analyze', async () => {
     const host = await install();
     // It only warns of a setting that it does not know.
-    const { stdout, stderr } = await host.run(`systemd-analyze verify ${UNITS}/ringfold*`);
+    const { stdout, stderr } = await host.run(`systemd-analyze verify ${UNITS}/ringfold*.{service,timer}`);
     expect(stdout + stderr).toBe('');
-    for (const name of ['ringfold', 'ringfold-backup', 'ringfold-forward@'])
+    for (const name of ['ringfold', 'ringfold@', 'ringfold-backup', 'ringfold-forward@'])
       await host.run(
         `systemd-analyze security --offline=true --threshold=${EXPOSURE_MAX} ${UNITS}/${name}.service`,
       );
@@ -44,7 +43,7 @@ describe.skipIf(!canRun)('the systemd units', () => {
       expect(statSync(host.path(`/etc/ringfold/${name}.env`))).toMatchObject({ uid: 0, mode: 0o100600 });
   });
 
-  it('allow all that a node does from start to stop, and all that a backup does', async () => {
+  it.each(['ringfold', 'ringfold@1'])('allow all that %s and a backup do', async (unit) => {
     const host = await install();
     writeFileSync(host.path('/etc/ringfold/model.ts'), MODEL);
     appendFileSync(
@@ -52,11 +51,15 @@ describe.skipIf(!canRun)('the systemd units', () => {
       `RINGFOLD_LISTEN=0.0.0.0:7400
       RINGFOLD_ADVERTISE=localhost
       RINGFOLD_GOSSIP_KEY=${Buffer.alloc(32, 7).toString('base64')}
+      RINGFOLD_JOIN=localhost:7403
+      RINGFOLD_BOOTSTRAP=true
+      NODES_PER_MACHINE=1
       RINGFOLD_MODEL=/etc/ringfold/model.ts
       RINGFOLD_READ_LOG=/var/log/ringfold/reads.jsonl`,
     );
-    const node = await startService(host, 'ringfold');
-    await node.printed('Ringfold is ready');
+    const node = await startService(host, unit);
+    await node.printed('Ringfold is');
+    await expect.poll(() => host.run('ringfold status')).toMatchObject({ exitCode: 0 });
     await host.run(`ringfold append ada tagged '{"tag":"new"}'; ringfold get ada`);
     const { stdout: token } = await host.run(GUIDE.find(isGrant)!);
     appendFileSync(host.path('/etc/ringfold/backup.env'), `RINGFOLD_TOKEN=${token}`);
@@ -66,8 +69,8 @@ describe.skipIf(!canRun)('the systemd units', () => {
     node.stop();
     expect(await node.ended).toMatchObject({ exitCode: 0 });
 
-    for (const { settings, trace } of [node, backup]) {
-      const [used, allowed] = [usedIn(trace()), allowedBy(settings)];
+    for (const { service, trace } of [node, backup]) {
+      const [used, allowed] = [usedIn(trace()), allowedBy(service)];
       expect(used.calls).toContain('execve');
       expect(used.calls.filter((call) => !allowed.calls.has(call))).toEqual([]);
       expect(used.families).toContain('AF_INET');
@@ -76,7 +79,7 @@ describe.skipIf(!canRun)('the systemd units', () => {
       const isWritable = (path: string) =>
         allowed.paths.some((parent) => `${path}/`.startsWith(`${parent}/`));
       expect(used.paths.filter((path) => !isWritable(path))).toEqual([]);
-      expect(settings.MemoryDenyWriteExecute).toBeUndefined();
+      expect(service.settings.MemoryDenyWriteExecute).toBeUndefined();
     }
   });
 });
@@ -104,37 +107,11 @@ async function install(): Promise<SystemdHost> {
   return host;
 }
 
-/** The values of each `NAME=VALUE` in a unit or an environment file. */
-type Settings = Partial<Record<string, string[]>>;
-
-function settingsIn(text: string): Settings {
-  const settings: Settings = {};
-  for (const [, name, value] of text.matchAll(/^ *(\w+)=(.*)$/gm))
-    settings[name!] = [...(settings[name!] ?? []), value!];
-  return settings;
-}
-
-const directoriesOf = ({ StateDirectory = [], LogsDirectory = [] }: Settings) => [
-  ...StateDirectory.map((name) => `/var/lib/${name}`),
-  ...LogsDirectory.map((name) => `/var/log/${name}`),
-];
-
 /** Runs the `ExecStart` of a service under strace, with its user, directories and environment. */
 async function startService(host: SystemdHost, name: string) {
   const read = (path: string) => readFileSync(host.path(path), 'utf8');
-  const settings = settingsIn(read(`${UNITS}/${name}.service`));
-  const variables = settingsIn(
-    [...(settings.Environment ?? []), ...settings.EnvironmentFile!.map(read)].join('\n'),
-  );
-  const environment = Object.fromEntries(
-    Object.entries(variables).map(([key, values]) => [key, values!.at(-1)!]),
-  );
-  const command = settings
-    .ExecStart![0]!.split(' ')
-    .map((word) => word.replace(/\$\{(\w+)\}/, (_, key) => environment[key]!));
-  const user = settings.User![0]!;
-  await host.run(`install -d -o ${user} -m 700 ${directoriesOf(settings).join(' ')}`);
-
+  const service = await host.prepare(name);
+  const { command, environment, user } = service;
   const traceFile = `/run/${name}.trace`;
   const strace = ['strace', '--follow-forks', '--decode-fds=path', '--quiet=all', '--output', traceFile];
   const child = host.spawn([...strace, '--user', user, ...command], environment);
@@ -144,7 +121,7 @@ async function startService(host: SystemdHost, name: string) {
     output += chunk;
   });
   return {
-    settings,
+    service,
     ended,
     trace: () => read(traceFile),
     printed: (text: string) =>
@@ -176,7 +153,7 @@ function usedIn(trace: string) {
   return { calls: [...calls], families: [...families], paths: [...paths] };
 }
 
-function allowedBy(settings: Settings) {
+function allowedBy({ settings, directories }: Service) {
   const calls = new Set<string>();
   for (const filter of settings.SystemCallFilter!)
     for (const call of filter.replace('~', '').split(' ').flatMap(callsOf))
@@ -185,7 +162,7 @@ function allowedBy(settings: Settings) {
   return {
     calls,
     families: settings.RestrictAddressFamilies![0]!.split(' '),
-    paths: [...directoriesOf(settings), '/dev/null', ...(settings.PrivateTmp?.[0] === 'yes' ? ['/tmp'] : [])],
+    paths: [...directories, '/dev/null', ...(settings.PrivateTmp?.[0] === 'yes' ? ['/tmp'] : [])],
   };
 }
 
