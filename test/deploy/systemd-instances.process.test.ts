@@ -146,7 +146,7 @@ describe.skipIf(!canRun)('the instances of ringfold@.service', () => {
     await waitUntil(() => load.acknowledged.length > 0, 'the first write');
     const founder = machines.findIndex(({ log }) => log.includes('founded a new cluster'));
     const [restarted, untouched] = [(founder + 1) % 3, (founder + 2) % 3];
-    for (const hosts of await votingHosts(admins[founder]!)) expect(new Set(hosts).size).toBeGreaterThan(1);
+    expect(new Set((await admins[founder]!.listMembers()).members.map(hostOf)).size).toBe(3);
 
     const isComplete = async () =>
       /healthy +6 nodes/.test(await machines[0]!.output(`ringfold status --control ${addresses[0]}:7401`));

@@ -290,9 +290,9 @@ export class RaftEngine implements Engine<LocalPartitions> {
         this.groups.tick();
         oldCopy.tick();
         judge.tick();
+        this.foundingWait.poll(placement);
         this.reconciler.tick();
         this.readiness.poll();
-        this.foundingWait.poll(placement);
         this.callGate.poll();
       }),
       new Ticker(clock, WATCH_INTERVAL_MS, () => {

@@ -9,6 +9,8 @@ import type { KnownCluster } from './known-cluster.js';
  * leadership until the groups have their voters there. Otherwise the first writes could be lost with one machine.
  */
 export class FoundingWait {
+  /** Meanwhile no partition is copied, so that no other node of this host can be elected and take writes. */
+  lacksHosts = false;
   readonly #cluster: KnownCluster;
   #hostsToSpan = 0;
 
@@ -32,7 +34,8 @@ export class FoundingWait {
     if (this.reason() === undefined) return;
     const { record, table } = this.#cluster;
     const hosts = new Set(record!.members.flatMap((member) => hostOf(member) ?? []));
-    if (hosts.size < Math.min(this.#hostsToSpan, record!.replicationFactor)) return;
+    this.lacksHosts = hosts.size < Math.min(this.#hostsToSpan, record!.replicationFactor);
+    if (this.lacksHosts) return;
     const hasVoters = (group: number) => {
       const voters = table.get(group)?.configuration.replicas.filter(({ role }) => role === 'voter');
       return placement.wantedOf(group)!.voters.every((id) => voters?.some(({ nodeId }) => nodeId === id));

@@ -21,7 +21,7 @@ export interface ReconcilerOptions {
   logger: Logger;
   groups: Pick<GroupRuntime, 'replicas' | 'isQuarantined'>;
   placement: Pick<CurrentPlacement, 'wantedOf'>;
-  founding: { reason(): string | undefined };
+  founding: { readonly lacksHosts: boolean; reason(): string | undefined };
   membership: Pick<Membership, 'members'>;
   judge: Pick<
     HealthJudge,
@@ -67,7 +67,7 @@ export class Reconciler {
   }
 
   private poll(): void {
-    const { groups, concurrentMovesMax, clock } = this.options;
+    const { groups, concurrentMovesMax, clock, founding } = this.options;
     this.isDue = false;
     this.polledAtMs = clock.monotonicMs();
     const health = this.health();
@@ -75,7 +75,8 @@ export class Reconciler {
     let moves = led.filter((replica) => isMoving(replica, health)).length;
     for (const replica of led) {
       // A node cannot open partitions without the record, so the cluster group never waits for other moves.
-      const isAllowed = replica.group === CLUSTER_GROUP || moves < concurrentMovesMax;
+      const isAllowed =
+        replica.group === CLUSTER_GROUP || (moves < concurrentMovesMax && !founding.lacksHosts);
       const step = this.stepFor(replica, health, isAllowed);
       if (step === undefined) continue;
       if (step.kind === 'add_learner') moves++;

@@ -33,6 +33,9 @@ it('takes no write through any node until every group has voters on three hosts'
     for (const customerId of ['ada', 'bob', 'cy', 'di'])
       await expect(append(member, customerId)).rejects.toThrow(WAITS);
   expect(founder.node.readiness.reasons).toContainEqual(expect.stringContaining(WAITS));
+  expect([0, 1, 2, 3].flatMap((partition) => cluster.holdersOf(partition))).toEqual(
+    Array(4).fill(founder.id),
+  );
 
   const joined = cluster.add({}, 'c:7402');
   await cluster.patiently(() => append(founder));

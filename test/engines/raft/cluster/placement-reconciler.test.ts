@@ -34,7 +34,7 @@ function look(
   health: Record<string, MemberHealth>,
 ): Reconciler {
   const reconciler = new Reconciler({
-    founding: { reason: () => undefined },
+    founding: { lacksHosts: false, reason: () => undefined },
     clock: new ManualClock(),
     logger: silentLogger,
     groups: {
