@@ -90,7 +90,7 @@ export const OPTIONS = {
     'Host name or IP address that other machines use for this node, if it differs from the one it listens on.',
   ),
   publishedAddress: addressPairList(
-    "Each node's advertised client address, and the address at which clients outside a container network reach it. A client that connects to a published address gets the others too. Set the same list on all nodes.",
+    "Each node's advertised client address, and the address at which clients outside a container network reach it. A client that connects to a published address gets the others too. Set the same list on all nodes. It can also name their other ports.",
   ),
   join: addressList(
     'Gossip addresses of the cluster to join. Without this option, a new node creates its own cluster.',

@@ -45,6 +45,15 @@ export interface HttpPorts {
   readonly control?: HttpServer;
 }
 
+/** Returns the given or the default address of an HTTP port, or undefined if the port is off. */
+export function httpAddressOf(config: Config, plane: keyof typeof PORTS): string | undefined {
+  const { option, offset, hostOf } = PORTS[plane];
+  if (config[option] === 'off') return undefined;
+  const { host } = parseHostPort(config[hostOf] || config.listen)!;
+  const { port } = portAfter(parseHostPort(config.listen)!, offset);
+  return config[option] || formatHostPort({ host, port });
+}
+
 /** Returns the HTTP addresses that were set explicitly. The node must not start if it cannot bind one of them. */
 export function requiredHttpAddresses({ httpListen, controlHttpListen, trackingListen }: Config): string[] {
   return [httpListen, controlHttpListen, trackingListen].filter(
@@ -125,12 +134,11 @@ async function startPort(
   reservedPorts: readonly number[],
   options: Omit<HttpServerOptions, 'listen'>,
 ): Promise<HttpServer | undefined> {
-  const { option, flag, offset, hostOf } = PORTS[plane];
-  if (config[option] === 'off') return undefined;
-  if (config[option] !== '') return await startHttpServer({ ...options, listen: config[option] });
-  const { host } = parseHostPort(config[hostOf] || config.listen)!;
-  const { port } = portAfter(parseHostPort(config.listen)!, offset);
-  const listen = formatHostPort({ host, port });
+  const { option, flag } = PORTS[plane];
+  const listen = httpAddressOf(config, plane);
+  if (listen === undefined) return undefined;
+  if (config[option] !== '') return await startHttpServer({ ...options, listen });
+  const { port } = parseHostPort(listen)!;
   const isReserved = reservedPorts.includes(port) || requiredHttpAddresses(config).includes(listen);
   try {
     if (port === 0 || !isReserved) return await startHttpServer({ ...options, listen });

@@ -18,6 +18,7 @@ import { sha256Digest } from '../adapters/sha256-digest.js';
 import { ownAddress } from '../adapters/swim/own-address.js';
 import { systemClock } from '../adapters/system-clock.js';
 import { systemRandom } from '../adapters/system-random.js';
+import { publishedAddressOf } from '../config/published-address.js';
 import type { Config } from '../config.js';
 import { UNLOCKED_GATE } from '../core/access/authentication-gate.js';
 import type { CustomerStore } from '../core/customer-store.js';
@@ -57,6 +58,7 @@ import {
 import {
   type HttpPorts,
   type HttpServices,
+  httpAddressOf,
   portsOfNeighbours,
   requiredHttpAddresses,
   startHttpPorts,
@@ -384,10 +386,13 @@ function checkReachable({ listen, advertise }: Config, { peer }: ListenAddresses
 }
 
 function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPorts'] {
-  // The operators' HTTP port serves data too.
-  const addresses = [config.listen, config.httpListen, config.controlHttpListen || config.controlListen];
-  const hosts = addresses.flatMap((address) => parseHostPort(address)?.host ?? []);
-  if (hosts.every(isLoopback)) return undefined;
+  const { control, peer } = addressesOf(config);
+  // The operators' ports serve data too, and so does a peer port without a key.
+  const addresses = [config.listen, control, httpAddressOf(config, 'data'), httpAddressOf(config, 'control')];
+  if (config.postgres === '' && config.gossipKey.length === 0) addresses.push(peer);
+  const isLocal = (address?: string) => address !== undefined && isLoopback(parseHostPort(address)!.host);
+  const isClosed = (bound?: string) => !bound || isLocal(bound) || isLocal(publishedAddressOf(config, bound));
+  if (addresses.every(isClosed)) return undefined;
   return { hasTls: tls !== undefined, isOpenWithoutAccounts: config.insecure && tls?.isMutual !== true };
 }
 

@@ -168,11 +168,37 @@ Try, in another terminal:
 To add a node on this machine:
   ringfold start --data-dir ./ringfold-data-7510 --listen 127.0.0.1:7510 \\
     --join 127.0.0.1:7503
-
-Ctrl-C stops it.
 `);
     expect(running.stops).toBe(1);
   });
+
+  it('names Ctrl-C on a terminal', async () => {
+    const options = { startNode: async () => node(), interrupted: AbortSignal.abort(), columns: 80 };
+    expect((await run(['start'], options)).stdout).toMatch(/\n\nCtrl-C stops it.\n$/);
+  });
+
+  it.each([
+    ['', '127.0.0.1:7500', '127.0.0.1:7500'],
+    ['--advertise db', 'db:7500', '127.0.0.1:7500'],
+    ['--advertise db --tls-cert a.crt --tls-key a.key', 'db:7500', 'db:7500'],
+    [
+      '--advertise db --published-address other:7500=localhost:1 --published-address db:7500=localhost:2',
+      'localhost:2',
+      'localhost:2',
+    ],
+  ])(
+    'names usable addresses if it listens on all, with the options "%s"',
+    async (flags, listed, suggested) => {
+      const addresses = { address: '0.0.0.0:7500', controlAddress: '[::]:7501', httpUrl: 'http://[::]:7505' };
+      const { stdout } = await run(`start ${flags}`.trim().split(' '), {
+        startNode: async () => node(addresses),
+        interrupted: AbortSignal.abort(),
+      });
+      expect(stdout).toContain(`clients     ${listed}\n`);
+      expect(stdout).toContain(`get alice --address ${suggested}`);
+      expect(stdout).not.toMatch(/0\.0\.0\.0|::/);
+    },
+  );
 
   it('names the model files and the aggregates', async () => {
     const { stdout } = await run(['start', '--model', 'cart.ts', '--model', 'views.ts'], {

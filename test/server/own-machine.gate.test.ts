@@ -164,6 +164,27 @@ describe.runIf(process.platform === 'linux')('without accounts', () => {
     expect(await lacks()).toEqual(['TLS']);
   });
 
+  it('a node warns of open ports unless each one with data is published on loopback', async () => {
+    const ports = ['listen', 'controlListen', 'httpListen', 'controlHttpListen', 'peerListen'];
+    const lacksWith = async (published: Record<string, string | undefined>, more = {}) => {
+      const options = { ...PUBLIC, insecure: true, publishedAddress: [] as string[], ...more };
+      for (const [at, port] of ports.entries()) {
+        const address = await freeAddress();
+        Object.assign(options, { [port]: address.replace('127.0.0.1', '0.0.0.0') });
+        const host = port in published ? published[port] : 'localhost';
+        if (host !== undefined) options.publishedAddress.push(`${address}=${host}:${8000 + at}`);
+      }
+      await using node = await startRealNode({ partitions: 1, ...options });
+      return (await node.admin.describeNode(anyCall)).portsLack ?? [];
+    };
+    expect(await lacksWith({})).toEqual([]);
+    expect(await lacksWith({ listen: 'shop.example' })).toEqual(['access control', 'TLS']);
+    for (const port of ports)
+      expect(await lacksWith({ [port]: undefined }), port).toEqual(['access control', 'TLS']);
+    const gossipKey = [Buffer.alloc(32, 7).toString('base64')];
+    expect(await lacksWith({ peerListen: undefined }, { gossipKey })).toEqual([]);
+  });
+
   it('--insecure and a verified certificate admit another machine, and TLS alone does not', async () => {
     await clientAt(fromAfar((await start({ ...PUBLIC, insecure: true })).address)).append('ana', TAGGED);
     const pem = (name: string) => join(import.meta.dirname, '../support/certificates', `${name}.pem`);

@@ -140,6 +140,8 @@ async function serve(
         : nodeText(session, node, config, await placeForAnother(node, config, areFree)),
     );
     if (settings.json) return;
+    // A container or a service has no terminal.
+    if (terminal.stdin.isTTY && !(await terminal.isBackgroundJob?.())) await out.line('\nCtrl-C stops it.');
     await warnOfDamage(session, node);
     await reportPendingUpgrade(session, node);
   };

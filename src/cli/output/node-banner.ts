@@ -1,9 +1,11 @@
+import { publishedAddressOf } from '../../config/published-address.js';
 import type { Config } from '../../config.js';
 import { shortId } from '../../core/short-id.js';
 import {
   formatHostPort,
   type HostPort,
   isLoopback,
+  LISTEN_ON_ALL,
   PORT_MAX,
   parseHostPort,
 } from '../../lib/network/host-port.js';
@@ -53,7 +55,7 @@ export function nodeJson(node: RunningNode): string {
 export function nodeText(
   session: Session,
   node: RunningNode,
-  config: Pick<Config, 'join' | 'model' | 'previousModel' | 'tlsCert' | 'tlsKey' | 'tlsCa'>,
+  config: Config,
   another: HostPort | undefined,
 ): string {
   const { bold, yellow } = session.colours;
@@ -62,28 +64,35 @@ export function nodeText(
       ? `${yellow('still joining')} its cluster`
       : node.isModelUnconfirmed && `${yellow('waits')} until a majority has confirmed its model`;
   const heading = wait ? `${bold('Ringfold is running')} and ${wait}.` : bold('Ringfold is ready.');
-  return `${heading}\n${details(session, node, config)}\n\n${suggestions(session, node, another, config)}\n\nCtrl-C stops it.`;
+  return `${heading}\n${details(session, node, config)}\n\n${suggestions(session, node, another, config)}`;
 }
 
-function details(
-  { colours }: Session,
-  node: RunningNode,
-  { join, model }: Pick<Config, 'join' | 'model'>,
-): string {
-  const { cyan } = colours;
+/** Returns the address at which a user reaches a port. @param anyHost replaces a host such as 0.0.0.0 */
+function usableAddress(config: Config, bound: string, anyHost = config.advertise): string {
+  const { host, port } = parseHostPort(bound)!;
+  const direct = LISTEN_ON_ALL.includes(host)
+    ? formatHostPort({ host: anyHost || '127.0.0.1', port })
+    : bound;
+  return publishedAddressOf(config, bound) ?? direct;
+}
+
+function details({ colours }: Session, node: RunningNode, config: Config): string {
+  const { join, model } = config;
+  const shown = (text: string) =>
+    colours.cyan(text.replace(/[^/]+:\d+/, (bound) => usableAddress(config, bound)));
   const isMember = node.clusterId !== '';
   const consoleUrl = node.controlHttpUrl ?? node.httpUrl;
   const lines = [
     ['node', shortId(node.nodeId)],
-    ['clients', cyan(node.address)],
-    ['operators', cyan(node.controlAddress)],
-    ...(node.httpUrl === undefined ? [] : [['HTTP API', cyan(node.httpUrl)]]),
-    ...(consoleUrl === undefined ? [] : [['console', cyan(consoleUrl)]]),
-    ...(node.trackingUrl === undefined ? [] : [['tracking', cyan(node.trackingUrl)]]),
-    ['monitoring', cyan(`http://${node.metricsAddress}/metrics`)],
+    ['clients', shown(node.address)],
+    ['operators', shown(node.controlAddress)],
+    ...(node.httpUrl === undefined ? [] : [['HTTP API', shown(node.httpUrl)]]),
+    ...(consoleUrl === undefined ? [] : [['console', shown(consoleUrl)]]),
+    ...(node.trackingUrl === undefined ? [] : [['tracking', shown(node.trackingUrl)]]),
+    ['monitoring', shown(`http://${node.metricsAddress}/metrics`)],
     ...(node.database === undefined
       ? [
-          ['gossip', `${cyan(node.gossipAddress)} (UDP)`],
+          ['gossip', `${shown(node.gossipAddress)} (UDP)`],
           ['data', node.dataDirectory ?? 'in memory, lost when the node stops'],
         ]
       : [['data', `PostgreSQL at ${printable(node.database)}`]]),
@@ -99,12 +108,16 @@ function suggestions(
   { terminal }: Session,
   node: RunningNode,
   place: HostPort | undefined,
-  config: Parameters<typeof nodeText>[2],
+  config: Config,
 ): string {
   const tls = tlsWords(config);
-  const at = (node.address === DEFAULT_ADDRESS ? '' : ` --address ${shellWord(node.address)}`) + tls;
-  const control =
-    (node.controlAddress === DEFAULT_CONTROL ? '' : ` --control ${shellWord(node.controlAddress)}`) + tls;
+  const target = (flag: string, bound: string, byDefault: string) => {
+    // Loopback works without an account, also behind NAT. But a certificate names the advertised host.
+    const address = usableAddress(config, bound, tls && config.advertise);
+    return (address === byDefault ? '' : ` ${flag} ${shellWord(address)}`) + tls;
+  };
+  const at = target('--address', node.address, DEFAULT_ADDRESS);
+  const control = target('--control', node.controlAddress, DEFAULT_CONTROL);
   const ringfold = commandPrefix(terminal);
   // Until it has joined, a node serves nobody, and others cannot join through it.
   if (node.clusterId === '') return `To see when it has joined:\n  ${ringfold} status${control}`;

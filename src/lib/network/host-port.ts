@@ -12,7 +12,7 @@ const LINK_LOCAL = /^fe[89ab]/;
 /** As `URL` writes it. */
 const MAPPED_IPV4 = /^::ffff:([0-9a-f]+):([0-9a-f]+)$/;
 const NAME_AND_PORT = /^([^\s:/[\]]+):(\d{1,5})$/;
-const LISTEN_ON_ALL = ['0.0.0.0', '::'];
+export const LISTEN_ON_ALL = ['0.0.0.0', '::'];
 export const PORT_MAX = 65_535;
 /** What `parseHostPort` reads, completing the words "must be". */
 export const HOST_PORT_RANGE = `host:port or [ipv6]:port, the port 0 to ${PORT_MAX}`;

@@ -6,7 +6,7 @@ start_three_nodes() {
   export RINGFOLD_GOSSIP_KEY=$(openssl rand -base64 32)
   name=node-1 start_node --data-dir node-1 --listen 10.0.0.1:7400
   for machine in 2 3; do
-    start_background "node-$machine" Ctrl-C \
+    start_background "node-$machine" 'Ringfold is' \
       ringfold start --data-dir "node-$machine" --listen "10.0.0.$machine:7400" --join 10.0.0.1:7403
   done
   start_background status 'healthy +3 nodes' ringfold status --watch --interval 250ms --control 10.0.0.1:7401
