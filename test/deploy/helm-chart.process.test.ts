@@ -1,9 +1,11 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { currentVoters } from '../../src/cli/status/voter-findings.js';
+import type { MemberView, PartitionView } from '../../src/core/cluster-admin.js';
 import { SOFTWARE_VERSION } from '../../src/wiring/software-version.js';
 import { codeBlocks } from '../docs/markdown.js';
 import { AppendLoad } from '../support/append-load.js';
@@ -13,7 +15,10 @@ import { installedPostgres, sql } from '../support/postgres-server.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
+import { USER_ID } from './compose-container.js';
 import { Cluster } from './kubernetes/cluster.js';
+import type { Variable } from './kubernetes/objects.js';
+import { writeModelVersions } from './model-versions.js';
 import { startPostgresOn } from './postgres-host.js';
 
 const CHART = 'deploy/helm/ringfold';
@@ -153,12 +158,94 @@ describe.runIf(hasHelm)('the Helm chart', () => {
     );
   });
 
+  it.each([
+    ['', 'eu-1a', 'machine-1', 'eu-1a'],
+    ['', '', 'machine-1', 'machine-1'],
+    [',env.RINGFOLD_ZONE=', 'eu-1a', 'machine-1', 'machine-1'],
+    [',env.RINGFOLD_ZONE=rack', 'eu-1a', 'machine-1', 'rack'],
+    ['', '', `${'a'.repeat(64)}1`, expect.stringMatching(/^a{47}-[0-9a-f]{16}$/)],
+  ])(
+    'chooses the zone with "%s", the label "%s" and the machine %s',
+    async (values, label, machine, zone) => {
+      const { stdout } = helm('template', CHART, '--set', REQUIRED + values);
+      const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+      const [{ command, env }] = objects.find(({ kind }) => kind === 'StatefulSet').spec.template.spec
+        .containers;
+      const directory = await temporaryDirectory();
+      writeFileSync(join(directory, 'ringfold'), '#!/bin/sh\nprintf %s "$RINGFOLD_ZONE"', { mode: 0o755 });
+      const variables = {
+        PATH: `${directory}:${process.env.PATH}`,
+        MACHINE_NAME: machine,
+        RINGFOLD_ZONE: env
+          .find(({ name }: Variable) => name === 'RINGFOLD_ZONE')
+          .value.replace('$(POD_ZONE)', label),
+      };
+      expect(
+        execFileSync(command[0], ['--norc', ...command.slice(1)], { env: variables, encoding: 'utf8' }),
+      ).toEqual(zone);
+    },
+  );
+
+  it.runIf(hasNamespaces() && hasKubernetes())(
+    'moves replicas apart after an upgrade and after a pod has changed its machine, and runs an image with a model',
+    { timeout: 900_000 },
+    async () => {
+      const [install, , , dockerfile, deployImage] = blocksOf('docs/guides/kubernetes.md');
+      const cluster = await Cluster.start();
+      const { kubelet, directory } = cluster;
+      // Machines often have long names that differ only at the end.
+      const machines = [0, 1, 2, 0].map((at) => `${'m'.repeat(64)}${at}`);
+      kubelet.machineOf = (pod) => machines[Number(pod.at(-1))]!;
+      const mostReplicasOnAMachine = async () => {
+        const { members, partitions }: { members: MemberView[]; partitions: PartitionView[] } = JSON.parse(
+          await cluster.retry('kubectl exec ringfold-1 -- ringfold status --json'),
+        );
+        const machineOf = (id: string) => {
+          const { addresses } = members.find(({ nodeId }) => nodeId === id)!;
+          return kubelet.machineOf(addresses.peer.split('.')[0]!);
+        };
+        const groups = partitions.flatMap((row) => [...Map.groupBy(currentVoters(row), machineOf).values()]);
+        return Math.max(...groups.map(({ length }) => length));
+      };
+      const untilMostReplicasAre = (count: number) =>
+        waitUntil(
+          async () => (await mostReplicasOnAMachine()) === count,
+          `at most ${count} replicas on a machine`,
+        );
+
+      // As with the previous chart, each pod is a zone of its own.
+      await cluster.run(`${install},replicas=4,env.RINGFOLD_PARTITIONS=8,'env.RINGFOLD_ZONE=$(POD_NAME)'`);
+      await untilMostReplicasAre(2);
+
+      const [, owner, source, target, name, value] =
+        /^FROM \S+:0.1.0\nCOPY --chown=(\w+) (\S+) (\S+)\nENV (\w+)=(\S+)$/.exec(dockerfile!)!;
+      writeModelVersions(join(directory, source!));
+      await cluster.run(`chown -R ${owner === 'node' ? USER_ID : 0} ${source}`);
+      kubelet.images.set('registry.example.com/ringfold:0.1.0-model-1', {
+        mounts: [['ro', join(directory, source!), target!]],
+        environment: { [name!]: value! },
+      });
+      // Four restarts can outlast the limit of one step.
+      await cluster.run(`${deployImage!.replace(' --wait', '')},'env.RINGFOLD_ZONE=$(POD_ZONE)'`);
+      await cluster.run('kubectl wait sts/ringfold --for=jsonpath={.status.updatedReplicas}=3 --timeout=1h');
+      await cluster.run('kubectl rollout status sts/ringfold');
+      await untilMostReplicasAre(1);
+      await cluster.run('kubectl exec ringfold-1 -- ringfold append ada stamped {} --aggregate card');
+
+      machines[3] = machines[2]!;
+      await cluster.run('kubectl delete pod ringfold-3');
+      await untilMostReplicasAre(1);
+      const card = await cluster.run('kubectl exec ringfold-1 -- ringfold get ada --aggregate card --json');
+      expect(JSON.parse(card).state).toEqual({ stamps: 1 });
+    },
+  );
+
   // One cluster goes through all steps, because starting it takes longer than most of them.
   it.runIf(hasNamespaces() && hasKubernetes())(
     'runs a cluster through the guide and the README, and loses nothing',
     { timeout: 900_000 },
     async () => {
-      const [install, firstAccount, deployModel, backUp, scaleUp, scaleDown, ...otherTasks] =
+      const [install, firstAccount, deployModel, , , backUp, scaleUp, scaleDown, ...otherTasks] =
         blocksOf('docs/guides/kubernetes.md');
       const [askPod, loseVolume, restartAll, ...otherCases] = blocksOf(`${CHART}/README.md`);
       expect([...otherTasks, ...otherCases]).toEqual([]);

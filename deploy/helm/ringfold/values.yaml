@@ -33,7 +33,7 @@ tls:
 model:
   # The text of a model file: `--set-file model.source=model.ts`. It can import only ringfold/model and zod.
   source: ""
-  # Paths of model files in your image.
+  # Paths of model files in your image. This setting and `source` take precedence over the image's RINGFOLD_MODEL.
   files: []
   # The same two for the model that the nodes ran so far, during the first step of a rollout. If they ran without
   # one, set `previousFiles: [built-in]`. See docs/guides/change-a-model.md.

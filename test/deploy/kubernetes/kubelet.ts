@@ -22,6 +22,10 @@ export class Kubelet {
   readonly events: string[] = [];
   /** What DNS answers, as lines of /etc/hosts. */
   dns = '';
+  /** The scheduler's choice for a new pod. */
+  machineOf = (pod: string) => `machine-of-${pod}`;
+  /** What each image adds to Ringfold's own. */
+  readonly images = new Map<string, { mounts: Mount[]; environment: Record<string, string> }>();
   private readonly running = new Map<string, RunningPod>();
   private readonly freeHosts: string[];
   private readonly network: NamespaceNetwork;
@@ -89,7 +93,8 @@ export class Kubelet {
 
   private async admit(pod: Pod): Promise<void> {
     const { name, uid } = pod.metadata;
-    const mounts: Mount[] = [];
+    const image = this.images.get(pod.spec.containers[0].image);
+    const mounts = [...(image?.mounts ?? [])];
     for (const { name, mountPath, readOnly } of pod.spec.containers[0].volumeMounts) {
       const source = await this.volumeDirectory(
         pod,
@@ -98,9 +103,10 @@ export class Kubelet {
       if (source === undefined) return;
       mounts.push([readOnly ? 'ro' : 'rw', source, mountPath]);
     }
+    pod.spec.nodeName = this.machineOf(name);
     await this.plane.call('POST', `${API}/pods/${name}/binding`, {
       metadata: { name },
-      target: { name: 'host' },
+      target: { name: pod.spec.nodeName },
     });
     const host = this.freeHosts.shift()!;
     await this.setLink(host, 'up');
@@ -110,7 +116,10 @@ export class Kubelet {
       host,
       root: join(this.directory, uid),
       mounts,
-      environment: await this.environmentOf(pod, this.network.addressOf(host)),
+      environment: {
+        ...image?.environment,
+        ...(await this.environmentOf(pod, this.network.addressOf(host))),
+      },
       reach: (port) => this.published.get(`${this.network.addressOf(host)}:${port}`)!,
       onChange: () => this.report(running),
     });
@@ -185,12 +194,13 @@ export class Kubelet {
   }
 
   private async valueFrom(
-    { metadata }: Pod,
+    { metadata, spec }: Pod,
     address: string,
     { secretKeyRef, fieldRef }: NonNullable<Variable['valueFrom']>,
   ): Promise<string> {
     if (secretKeyRef) return (await this.secret(secretKeyRef.name))[secretKeyRef.key]!;
     if (fieldRef!.fieldPath === 'metadata.name') return metadata.name;
+    if (fieldRef!.fieldPath === 'spec.nodeName') return spec.nodeName!;
     if (fieldRef!.fieldPath === 'status.podIP') return address;
     const [, label] = /^metadata\.labels\['(.*)'\]$/.exec(fieldRef!.fieldPath)!;
     return metadata.labels?.[label!] ?? '';

@@ -15,6 +15,7 @@ export interface Pod {
     restartPolicy: 'Always' | 'Never';
     terminationGracePeriodSeconds: number;
     securityContext: { runAsUser: number; runAsGroup: number; fsGroup?: number };
+    nodeName?: string;
     subdomain?: string;
     hostAliases?: { ip: string; hostnames: string[] }[];
   };

@@ -60,22 +60,32 @@ spec:
       containers:
         - name: ringfold
           {{- include "ringfold.container" . | nindent 10 }}
-          {{- if $isNamedByAddress }}
-          # A certificate cannot name the pods' addresses, so each pod advertises the DNS name of its address. That name
-          # resolves at once. The name of a StatefulSet's pod would lag while the node already owns partitions.
           command:
             - bash
             - -c
-            - RINGFOLD_ADVERTISE=${RINGFOLD_ADVERTISE:-${POD_IP//[.:]/-}.{{ .Release.Namespace }}.pod.{{ .Values.clusterDomain }}} exec ringfold "$@"
+            - |
+              # Without a zone, the pods of one machine still fail together. A zone's name has at most 64 bytes.
+              zone=${RINGFOLD_ZONE:-$MACHINE_NAME}
+              [ ${#zone} -le 64 ] || zone=${zone:0:47}-$(sha256sum <<<"$zone" | head -c 16)
+              export RINGFOLD_ZONE=$zone
+              {{- if $isNamedByAddress }}
+              # A certificate cannot name the pods' addresses, so each pod advertises the DNS name of its address. That name
+              # resolves at once. The name of a StatefulSet's pod would lag while the node already owns partitions.
+              export RINGFOLD_ADVERTISE=${RINGFOLD_ADVERTISE:-${POD_IP//[.:]/-}.{{ .Release.Namespace }}.pod.{{ .Values.clusterDomain }}}
+              {{- end }}
+              exec ringfold "$@"
             - ringfold
-          {{- end }}
           args: [start]
           env:
-            # Kubernetes 1.35 and later copy this label from the host. Without it, each node is a zone of its own.
+            # Kubernetes 1.35 and later copy this label from the host.
             - name: POD_ZONE
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: MACHINE_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             {{- if $postgres }}
             - name: POD_IP
               valueFrom:
