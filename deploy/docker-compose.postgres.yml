@@ -7,11 +7,14 @@
 # copy. `docker compose -f deploy/docker-compose.postgres.yml down --volumes` deletes it.
 name: ringfold-postgres
 
+# Without the variable, the nodes get an empty volume.
+x-model: &model ${MODEL_DIRECTORY:-no-model}:/model:ro
+
 x-node: &node
   # The service `setup` builds it; no registry is asked.
   image: ringfold
   pull_policy: never
-  volumes: [secrets:/secrets:ro]
+  volumes: [secrets:/secrets:ro, *model]
   depends_on:
     setup: { condition: service_completed_successfully }
     postgres: { condition: service_healthy }
@@ -19,6 +22,7 @@ x-node: &node
   # A stopping node may need 20 s for its calls and waiting webhooks. Compose would kill it after 10.
   stop_grace_period: 30s
   init: true
+  working_dir: /model
 
 x-environment: &environment
   # The database's image has no certificate, and this traffic stays on the containers' network.
@@ -29,10 +33,19 @@ x-environment: &environment
   # Calls through a published port come from Docker's bridge, which a node without accounts would refuse as another
   # machine. Delete this before you publish a port beyond 127.0.0.1.
   RINGFOLD_INSECURE: "true"
-  # Clients on this machine cannot resolve the containers' names. Keep this list in step with `ports`.
-  RINGFOLD_PUBLISHED_ADDRESS: ringfold-1:7400=127.0.0.1:7400,ringfold-2:7400=127.0.0.1:7410
+  # Keep this list in step with `ports`. Clients on this machine find the nodes by it, and the nodes rely on it when
+  # they decide whether to warn of open ports.
+  RINGFOLD_PUBLISHED_ADDRESS: >-
+    ringfold-1:7400=127.0.0.1:7400, ringfold-1:7401=127.0.0.1:7401, ringfold-1:7404=127.0.0.1:7404,
+    ringfold-1:7405=127.0.0.1:7405, ringfold-1:7406=127.0.0.1:7406, ringfold-1:7407=127.0.0.1:7407,
+    ringfold-2:7400=127.0.0.1:7410, ringfold-2:7401=127.0.0.1:7411, ringfold-2:7404=127.0.0.1:7414,
+    ringfold-2:7405=127.0.0.1:7415, ringfold-2:7406=127.0.0.1:7416, ringfold-2:7407=127.0.0.1:7417
   # The tracking API accepts nothing until you run `ringfold write-key create`.
   RINGFOLD_TRACKING_LISTEN: 0.0.0.0:7407
+  # Your model. The paths start at MODEL_DIRECTORY. See docs/guides/run-a-cluster.md.
+  RINGFOLD_MODEL: ${MODEL_FILES:-${MODEL_DIRECTORY:+model.ts}}
+  RINGFOLD_PREVIOUS_MODEL: ${PREVIOUS_MODEL_FILES:-}
+  RINGFOLD_ACCEPT_CHANGE: ${ACCEPT_CHANGE:-}
 
 services:
   # Creates the database's password at the first start, and exits.
@@ -91,3 +104,4 @@ services:
 volumes:
   postgres:
   secrets:
+  no-model:

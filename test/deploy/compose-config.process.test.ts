@@ -25,6 +25,10 @@ const EXPORTED = {
   FORWARD_ARGUMENTS: `crm --url https://example.com/in?a=1&b=$HOME;c|* --type "a b" --type 'c'`,
   RINGFOLD_WEBHOOK_SECRET: 'whsec_a',
   WEBHOOK_SECRETS: 'secrets',
+  MODEL_DIRECTORY: '/srv/my models',
+  MODEL_FILES: '2/account.ts,2/views.ts',
+  PREVIOUS_MODEL_FILES: 'built-in',
+  ACCEPT_CHANGE: 'account',
 };
 const hasCompose = hasProgram('docker-compose', 'version');
 
@@ -33,10 +37,16 @@ describe.runIf(hasCompose)("Compose's own `config`", () => {
   it.each(COMBINATIONS.map((paths) => [paths]))(
     'reads %j as the tests do, also without variables',
     (paths) => {
-      for (const variables of [{}, EXPORTED])
+      for (const variables of [{}, EXPORTED, { MODEL_DIRECTORY: '/srv/models' }])
         expect(composeFileOf(config(paths, variables), '.')).toEqual(readComposeFiles(paths, variables));
     },
   );
+
+  it.each([BASE, POSTGRES])('loads model.ts in %s if only its directory is set', (path) => {
+    const modelWith = (variables: object) =>
+      config([path], variables).services['ringfold-2'].environment.RINGFOLD_MODEL;
+    expect([{}, { MODEL_DIRECTORY: '/srv/models' }].map(modelWith)).toEqual(['', 'model.ts']);
+  });
 
   it.each([BASE, POSTGRES])('builds the image of %s once, and never pulls it', (path) => {
     const { setup, postgres: _, ...nodes } = config([path]).services;

@@ -1,5 +1,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { chmodSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 import type { NamespaceNetwork } from '../support/network-namespaces.js';
@@ -9,6 +11,8 @@ import { type ComposeService, readDockerfile } from './compose-file.js';
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** Where the image has the project, and its command. */
 const ROOT_OF_IMAGE = '/ringfold/';
+/** The image's user `node`. */
+export const USER_ID = 1000;
 const IMAGE = readDockerfile(`${ROOT}Dockerfile`);
 const COMMANDS: Readonly<Record<string, readonly string[]>> = {
   ringfold: [process.execPath, `${ROOT}dist/main.js`],
@@ -25,11 +29,22 @@ export class ComposeContainer {
   readonly ended: FinishedCommand[] = [];
   private readonly network: NamespaceNetwork;
   private readonly directories: ReadonlyMap<string, string>;
+  private readonly roots: string | undefined;
   private child: ChildProcess | undefined;
   private isStopped = false;
 
-  /** @param directories for each volume */
-  constructor(service: ComposeService, network: NamespaceNetwork, directories: ReadonlyMap<string, string>) {
+  /**
+   * @param directories for each volume
+   * @param roots a directory for root file systems. With it, a process runs as the image's user, and sees only the image
+   * and its mounts
+   */
+  constructor(
+    service: ComposeService,
+    network: NamespaceNetwork,
+    directories: ReadonlyMap<string, string>,
+    roots?: string,
+  ) {
+    this.roots = roots;
     this.service = service;
     this.network = network;
     this.directories = directories;
@@ -76,6 +91,7 @@ export class ComposeContainer {
   }
 
   private spawn([command = '', ...args]: readonly string[]): ChildProcess {
+    if (this.roots !== undefined) return this.spawnInImage(this.roots, [command, ...args]);
     const program = COMMANDS[command];
     if (program === undefined) throw new Error(`${command} is not in the image`);
     const env = Object.fromEntries(
@@ -86,6 +102,31 @@ export class ComposeContainer {
       [...program, ...args.map((argument) => this.placed(argument))],
       env,
     );
+  }
+
+  private spawnInImage(roots: string, command: readonly string[]): ChildProcess {
+    const { name, environment, volumes, workingDirectory = ROOT_OF_IMAGE } = this.service;
+    const root = mkdtempSync(join(roots, name));
+    chmodSync(root, 0o755);
+    for (const path of ['etc', 'opt']) mkdirSync(join(root, path));
+    for (const path of ['bin', 'lib', 'lib64']) symlinkSync(`usr/${path}`, join(root, path));
+    symlinkSync('/ringfold/dist/main.js', join(root, 'opt/ringfold'));
+    writeFileSync(join(root, 'etc/nsswitch.conf'), 'hosts: files\n');
+    const mounts = [
+      ...['/usr', '/etc/hosts'].map((path) => ['ro', path, path]),
+      ['rw', '/dev/null', '/dev/null'],
+      ['ro', process.execPath, '/opt/node'],
+      ...IMAGE.files.map((path) => ['ro', ROOT + path, ROOT_OF_IMAGE + path]),
+      ...volumes.map(({ volume, path }) =>
+        this.directories.has(volume) ? ['rw', this.directories.get(volume)!, path] : ['ro', volume, path],
+      ),
+    ];
+    const variables = Object.entries({ PATH: '/opt:/usr/bin', ...environment }).map((pair) => pair.join('='));
+    return this.network.spawn(name, [
+      ...['unshare', '--mount', 'sh', join(import.meta.dirname, 'kubernetes/container.sh')],
+      ...[root, `${USER_ID}:${USER_ID}`, ...mounts.flat(), '--'],
+      ...['/usr/bin/env', '-i', `--chdir=${workingDirectory}`, ...variables, ...command],
+    ]);
   }
 
   /** Paths in the image, as they are on this machine: nothing is mounted. */

@@ -14,6 +14,7 @@ export interface ComposeService {
   volumes: readonly { volume: string; path: string }[];
   ports: readonly { host: string; hostPort: number; port: number }[];
   restart: string | undefined;
+  workingDirectory: string | undefined;
   /** The condition for each service that it waits for. */
   dependsOn: Record<string, string>;
 }
@@ -40,6 +41,7 @@ interface RawService {
   healthcheck?: { test?: string[]; disable?: boolean };
   depends_on?: Record<string, { condition: string }>;
   restart?: string;
+  working_dir?: string;
 }
 
 interface RawFile {
@@ -79,16 +81,24 @@ export function composeFileOf({ services, volumes = {} }: RawFile, directory: st
   return {
     services: own,
     others: all.filter((one) => !own.includes(one)),
-    volumes: Object.keys(volumes).sort(),
+    // Compose leaves out a volume that no service mounts.
+    volumes: Object.keys(volumes)
+      .filter((name) => all.some((one) => one.volumes.some(({ volume }) => volume === name)))
+      .sort(),
   };
 }
 
-/** Replaces `${NAME:-default}` and `${NAME:?what to do}`. */
+/** Replaces `${NAME:-default}`, `${NAME:+if set}` and `${NAME:?what to do}`. One may contain another. */
 function interpolate(text: string, variables: Variables): string {
-  return text.replace(/\$\{(\w+):([-?])([^}]*)\}/g, (_, name: string, operator: string, rest: string) => {
-    if (!variables[name] && operator === '?') throw new Error(`required variable ${name} is missing a value`);
-    return variables[name] || rest;
-  });
+  return text.replace(
+    /\$\{(\w+):([-+?])((?:\$\{[^}]*\}|[^}])*)\}/g,
+    (_, name: string, operator: string, rest: string) => {
+      if (!variables[name] && operator === '?')
+        throw new Error(`required variable ${name} is missing a value`);
+      if (operator === '+') return variables[name] ? rest : '';
+      return variables[name] || interpolate(rest, variables);
+    },
+  );
 }
 
 function serviceOf(name: string, raw: RawService, directory: string): ComposeService {
@@ -111,7 +121,7 @@ function serviceOf(name: string, raw: RawService, directory: string): ComposeSer
           path: one.target,
         };
       const [volume = '', path = ''] = one.split(':');
-      return { volume, path };
+      return { volume: volume.startsWith('.') ? resolve(directory, volume) : volume, path };
     }),
     ports: (raw.ports ?? []).map((one) => {
       const [host = '', hostPort, port] =
@@ -119,6 +129,7 @@ function serviceOf(name: string, raw: RawService, directory: string): ComposeSer
       return { host, hostPort: Number(hostPort), port: Number(port) };
     }),
     restart: raw.restart,
+    workingDirectory: raw.working_dir,
     dependsOn: Object.fromEntries(
       Object.entries(raw.depends_on ?? {}).map(([other, { condition }]) => [other, condition]),
     ),

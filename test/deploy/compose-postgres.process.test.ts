@@ -1,13 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { codeBlocks } from '../docs/markdown.js';
 import { hasNamespaces } from '../support/network-namespaces.js';
 import { installedPostgres, sql } from '../support/postgres-server.js';
-import { finished } from '../support/ringfold-process.js';
 import { CUSTOMERS, startClient } from './compose-client.js';
 import { readComposeFiles } from './compose-file.js';
 import { ComposeProject } from './compose-project.js';
-import { startPostgresOn } from './postgres-host.js';
 
 const FILE = 'deploy/docker-compose.postgres.yml';
 const GUIDE_BLOCK = codeBlocks('docs/guides/postgres.md').find(({ text }) => text.includes(FILE))!;
@@ -16,7 +13,8 @@ describe(FILE, () => {
   it("keeps the data in the database's volume, and publishes only ports of nodes, to this machine alone", () => {
     const { services, others } = readComposeFiles([FILE]);
     const secrets = { volume: 'secrets', path: '/secrets' };
-    for (const { volumes } of services) expect(volumes).toEqual([secrets]);
+    const mounts = services.flatMap(({ volumes }) => volumes).filter(({ volume }) => volume !== 'no-model');
+    expect(mounts).toEqual(services.map(() => secrets));
     expect(others).toMatchObject([
       {
         volumes: [{ volume: 'postgres', path: '/var/lib/postgresql' }, secrets],
@@ -39,15 +37,10 @@ describe(FILE, () => {
       const file = readComposeFiles([FILE]);
       const project = await ComposeProject.create(file);
       let url = '';
-      // The installed PostgreSQL stands in for its image.
       await project.up(file, async () => {
-        const { network, volumes } = project;
-        const { environment, healthcheck } = file.others[0]!;
-        const path = environment.POSTGRES_PASSWORD_FILE!.replace('/secrets', volumes.get('secrets')!);
-        const login = { user: environment.POSTGRES_USER!, password: readFileSync(path, 'utf8') };
-        url = await startPostgresOn(network, 'postgres', login);
-        expect((await finished(network.spawn('postgres', healthcheck!.command))).exitCode).toBe(0);
+        url = await project.startPostgres(file);
       });
+      expect((await project.nodes[0]!.exec('ringfold', 'status')).stdout).not.toContain('other machines');
       const client = startClient(project);
       await client.tagAll('before');
       await client.untilDirect();

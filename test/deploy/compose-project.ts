@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { chownSync, readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { NamespaceNetwork } from '../support/network-namespaces.js';
 import { publishOn } from '../support/published-ports.js';
@@ -6,8 +7,9 @@ import { finished } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
-import { ComposeContainer } from './compose-container.js';
-import type { ComposeFile } from './compose-file.js';
+import { ComposeContainer, USER_ID } from './compose-container.js';
+import type { ComposeFile, ComposeService } from './compose-file.js';
+import { startPostgresOn } from './postgres-host.js';
 
 /**
  * Stands in for Docker. As with Docker Desktop, the host knows no container's name and has no route to its address: it
@@ -19,12 +21,20 @@ export class ComposeProject {
   readonly volumes = new Map<string, string>();
   readonly #host = NamespaceNetwork.open([]);
   #containers: ComposeContainer[] = [];
+  #roots: string | undefined;
 
-  /** Creates the network, the volumes and the published ports. */
+  /**
+   * Creates the network, the volumes and the published ports. Services with a directory of the host run in the image's
+   * layout and as its user, because their rights matter then.
+   */
   static async create(file: ComposeFile): Promise<ComposeProject> {
     const project = new ComposeProject(file);
     const { network, volumes } = project;
     for (const volume of file.volumes) volumes.set(volume, await temporaryDirectory());
+    if (file.services.some((service) => service.volumes.some(({ volume }) => !volumes.has(volume)))) {
+      project.#roots = await temporaryDirectory();
+      for (const directory of volumes.values()) chownSync(directory, USER_ID, USER_ID);
+    }
     const ports = file.services.flatMap(({ name, ports }) =>
       ports.map(({ hostPort, port }) => [hostPort, `${network.addressOf(name)}:${port}`] as const),
     );
@@ -46,11 +56,7 @@ export class ComposeProject {
 
   /** `up --wait`. @param startOthers starts the services with other images, and waits until they are healthy */
   async up({ services }: ComposeFile, startOthers?: () => Promise<void>): Promise<void> {
-    this.#containers = services.map((service) => {
-      // The files leave the default. With fewer partitions to spread, a test takes less time.
-      const environment = { ...service.environment, RINGFOLD_PARTITIONS: `${times(8, 64)}` };
-      return new ComposeContainer({ ...service, environment }, this.network, this.volumes);
-    });
+    this.#containers = services.map((service) => this.#containerOf(service));
     const isTask = ({ service }: ComposeContainer) =>
       this.nodes.every((node) => node.service.dependsOn[service.name] === 'service_completed_successfully');
     for (const task of this.#containers.filter(isTask))
@@ -59,6 +65,35 @@ export class ComposeProject {
     for (const node of this.nodes) node.start();
     await this.untilHealthy();
     for (const other of this.#containers) if (!isTask(other) && !this.nodes.includes(other)) other.start();
+  }
+
+  /** The installed PostgreSQL stands in for its image. Returns the database's URL. */
+  async startPostgres({ others }: ComposeFile): Promise<string> {
+    const { environment, healthcheck } = others[0]!;
+    const path = environment.POSTGRES_PASSWORD_FILE!.replace('/secrets', this.volumes.get('secrets')!);
+    const login = { user: environment.POSTGRES_USER!, password: readFileSync(path, 'utf8') };
+    const url = await startPostgresOn(this.network, 'postgres', login);
+    expect((await finished(this.network.spawn('postgres', healthcheck!.command))).exitCode).toBe(0);
+    return url;
+  }
+
+  /** `up --no-deps --wait NAME`, after the service's settings have changed. */
+  async recreate({ services }: ComposeFile, name: string): Promise<void> {
+    const earlier = this.container(name);
+    await earlier.stop();
+    const next = this.#containerOf(services.find((service) => service.name === name)!);
+    this.#containers = this.#containers.map((one) => (one === earlier ? next : one));
+    next.start();
+    await waitUntil(
+      async () => (await next.checkHealth()).isHealthy,
+      () => `${next.ended.at(-1)?.stderr}\na healthy ${name}`,
+    );
+  }
+
+  #containerOf(service: ComposeService): ComposeContainer {
+    // The files leave the default. With fewer partitions to spread, a test takes less time.
+    const environment = { ...service.environment, RINGFOLD_PARTITIONS: `${times(8, 64)}` };
+    return new ComposeContainer({ ...service, environment }, this.network, this.volumes, this.#roots);
   }
 
   /** `down`, which keeps the volumes. */

@@ -31,6 +31,18 @@ describe(FILE, () => {
     }
   });
 
+  it.each([FILE, 'deploy/docker-compose.postgres.yml'])(
+    'tells the nodes of each port that %s publishes',
+    (path) => {
+      const nodes = readComposeFiles([path]).services.filter(({ name }) => name !== 'setup');
+      const pairs = nodes.flatMap(({ name, ports }) =>
+        ports.map(({ port, host, hostPort }) => `${name}:${port}=${host}:${hostPort}`),
+      );
+      for (const { environment } of nodes)
+        expect(environment.RINGFOLD_PUBLISHED_ADDRESS).toBe(pairs.join(', '));
+    },
+  );
+
   it.runIf(hasNamespaces())(
     'starts a cluster that has all that was appended when a node was killed and came back',
     async () => {
@@ -51,7 +63,11 @@ describe(FILE, () => {
       expect(await client.tags()).toEqual(['before,meanwhile']);
 
       const [name, ...command] = EXEC.replace('docker compose exec ', '').split(' ');
-      expect((await project.container(name!).exec(...command)).stdout).toContain('3 nodes');
+      const { stdout } = await project.container(name!).exec(...command);
+      expect(stdout).toContain('3 nodes');
+      expect(stdout + first.ended[0]!.stderr).not.toContain('other machines');
+      expect(first.ended[0]!.stdout).toContain('console     http://127.0.0.1:7406\n');
+      expect(first.ended[0]!.stdout).not.toMatch(/0\.0\.0\.0|Ctrl-C/);
       expect(await project.track(7417)).toBe('{"success":true}\n');
     },
   );
