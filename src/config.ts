@@ -24,6 +24,7 @@ import { shorten } from './lib/text/shorten.js';
 import { similarName } from './lib/text/similar-name.js';
 
 export { CONFIG_OPTIONS, type Config, type ConfigOption, type OptionName } from './config/options.js';
+export { publishedAddressOf } from './config/published-address.js';
 
 /** The environment variable that names the config file, unless `--config` is given. */
 export const CONFIG_FILE_ENVIRONMENT = 'RINGFOLD_CONFIG';

@@ -1,5 +1,4 @@
-import { publishedAddressOf } from '../../config/published-address.js';
-import type { Config } from '../../config.js';
+import { type Config, publishedAddressOf } from '../../config.js';
 import { shortId } from '../../core/short-id.js';
 import {
   formatHostPort,
