@@ -32,9 +32,9 @@ create procedure open_account(account text, address text) language sql as $$
   insert into account_events (account_id, type, data) values (account, 'opened', jsonb_build_object('email', address));
   call book(account, 1000);
 $$;
--- Returns when another session waits for a lock on the table `accounts`.
-create procedure await_waiter() language plpgsql as $$ begin
-  while not exists (select from pg_locks where relation = 'accounts'::regclass and not granted) loop
+-- Returns when another session waits for such a lock on the table `accounts`.
+create procedure await_waiter(lock_mode text) language plpgsql as $$ begin
+  while not exists (select from pg_locks where relation = 'accounts'::regclass and mode = lock_mode and not granted) loop
     perform pg_sleep(0.01);
   end loop;
 end $$;
@@ -55,8 +55,9 @@ delete from accounts where id = '0021';
 insert into accounts values ('0099');
 SQL
 
-# The service deposits all the time, until it loses its rights.
-start_background service 'CALL' psql -U service -f <(echo "call book('0060', 1) \watch 0.05")
+# The service deposits into ten accounts in turn, until it loses its rights. It also leaves gaps in the ids.
+echo "call book('00' || 50 + nextval('account_events_id_seq') / 2 % 10, 1) \watch 0.25" >"$STATE/service.sql"
+start_background service CALL psql -U service -f "$STATE/service.sql"
 
 # begin_transaction NAME STATEMENTS LAST: runs the statements as the service. The job commits after the last one.
 begin_transaction() {
@@ -97,14 +98,14 @@ after_3() {
 }
 
 # A deposit commits between the dumps of the two tables.
-before_4() { begin_transaction between 'lock accounts' "call await_waiter(); call book('0042', 1)"; }
+before_4() { begin_transaction between 'lock accounts' "call await_waiter('AccessShareLock'); call book('0042', 1)"; }
 # Another is open when the pause begins. The page withdraws 1,250 cents from 0007, which needs this one and the late one.
 after_4() {
   wait_for_output between COMMIT &&
-    begin_transaction last "call book('0007', 50)" 'call await_waiter()'
+    begin_transaction last "call book('0007', 50)" "call await_waiter('ShareLock')"
 }
 
-# After the switch, the new service also opens an account, with several events in one append.
+# After the switch, the new service also opens an account, and deposits three times.
 after_5() { is_switched=true; }
 ringfold() {
   if [[ $1 == append && -v is_switched ]]; then
