@@ -32,9 +32,9 @@ create procedure open_account(account text, address text) language sql as $$
   insert into account_events (account_id, type, data) values (account, 'opened', jsonb_build_object('email', address));
   call book(account, 1000);
 $$;
--- Returns when another session waits for such a lock on the table `accounts`.
+-- Returns when another session waits for such a lock.
 create procedure await_waiter(lock_mode text) language plpgsql as $$ begin
-  while not exists (select from pg_locks where relation = 'accounts'::regclass and mode = lock_mode and not granted) loop
+  while not exists (select from pg_locks where mode = lock_mode and not granted) loop
     perform pg_sleep(0.01);
   end loop;
 end $$;
@@ -97,8 +97,8 @@ after_3() {
     from events where customer_id = '0042'")" $'cents\n1000 30 10'
 }
 
-# A deposit commits between the dumps of the two tables.
-before_4() { begin_transaction between 'lock accounts' "call await_waiter('AccessShareLock'); call book('0042', 1)"; }
+# A deposit commits after the dump of the events has begun, and before that of the accounts.
+before_4() { begin_transaction between 'lock account_events' "call await_waiter('AccessShareLock'); call book('0042', 1)"; }
 # Another is open when the pause begins. The page withdraws 1,250 cents from 0007, which needs this one and the late one.
 after_4() {
   wait_for_output between COMMIT &&
