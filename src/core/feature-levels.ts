@@ -26,6 +26,8 @@ export const FEATURE_LEVELS = {
   uniqueKeys: 13,
   /** An operator's append can skip the rules and the unique indexes. */
   skippedRules: 13,
+  /** Nodes get even shares of the replicas, and the hosts inside a zone count. Replicas move at the upgrade. */
+  evenReplicas: 13,
 } as const;
 
 /** The level of the previous release, and the lowest at which a node runs. An older store is raised to it at the start. */

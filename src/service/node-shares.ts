@@ -50,9 +50,9 @@ export function checkRoom(shares: readonly NodeShare[]): void {
   if (full === undefined) return;
   throw new RingfoldError(
     'INVALID_ARGUMENT',
-    `the upgrade spreads replicas over the hosts, and node ${shortId(full.nodeId)} lacks ` +
-      `${sizeText(full.lackingBytes)} for its share. Nothing has changed. Make room there, or add nodes to the ` +
-      'smaller hosts. `ringfold upgrade --check` lists the shares',
+    `the upgrade moves replicas, and node ${shortId(full.nodeId)} lacks ` +
+      `${sizeText(full.lackingBytes)} for its share. Nothing has changed. Make room there, or add nodes. ` +
+      '`ringfold upgrade --check` lists the shares',
   );
 }
 

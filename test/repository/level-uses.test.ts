@@ -19,6 +19,7 @@ const ADVICE =
 /** Below the flag's level, these uses keep an old behaviour. */
 const OLD_BEHAVIOURS: UsesByFlag = {
   uniqueKeys: 4,
+  evenReplicas: 2,
   countedTimes: 1,
   consentOrder: 1,
   recordedModel: 5,

@@ -23,7 +23,9 @@ export const LAWS: Files = {
     'engines/raft/recovery/rescue',
   ],
   'Replicas agree, also across moves and splits': [
+    'core/cluster/even-placement',
     'core/cluster/plan-properties',
+    'engines/raft/cluster/even-replicas',
     'engines/raft/consensus/random',
     'engines/raft/split/partition-splits',
     'partition/write/apply-batches',

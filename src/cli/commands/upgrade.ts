@@ -111,7 +111,7 @@ function sharesText({ colours }: Session, { shares }: UpgradeView): string {
     ...[sizeBytes, addedBytes, lackingBytes].map((bytes) => (bytes === 0 ? '-' : sizeText(bytes))),
   ]);
   const table = renderTable(SHARE_COLUMNS, rows, { colours });
-  return `The upgrade spreads replicas over the hosts. The nodes get these shares:\n\n${table}\n\n`;
+  return `The upgrade moves replicas. The nodes get these shares:\n\n${table}\n\n`;
 }
 
 function upgradeText({ colours }: Session, view: UpgradeView, isCheck: boolean): string {
@@ -130,7 +130,7 @@ function upgradeText({ colours }: Session, view: UpgradeView, isCheck: boolean):
     );
   }
   if (lacksRoom(view))
-    return 'Make room on the nodes that lack it, or add nodes to the smaller hosts. Then run\nthis command again.';
+    return 'Make room on the nodes that lack it, or add nodes. Then run this command again.';
   if (isCheck && featureLevel < featureLevelMax) {
     return (
       `All nodes are ready for feature level ${featureLevelMax}; the cluster uses ${featureLevel}.\n` +

@@ -34,7 +34,7 @@ export function assignReplicas(assignment: ReplicaAssignment): number[][] {
  * How many preferred nodes are fetched for each partition at first. The ring's full order is expensive and seldom
  * needed.
  */
-const PREFERENCES_FIRST = 12;
+export const PREFERENCES_FIRST = 12;
 
 class Replicas {
   private readonly assignment: ReplicaAssignment;

@@ -1,23 +1,21 @@
 /**
- * A plain hash ring moves the fewest replicas when nodes change, but loads the nodes unevenly. So the placement follows
- * the ring only within a bound on each node's load (`assign-replicas.ts`). Zones outrank that bound
- * (`spread-replicas.ts`).
- *
- * The bound causes extra moves. With at least 24 replicas on each node, adding or removing a node moves at most 1.5
- * times the minimum. With three replicas, that takes 8 partitions for each node. In three zones it takes twice as many.
- * A property test checks both on random clusters of up to 50 nodes.
+ * A plain hash ring moves the fewest replicas when nodes change, but loads the nodes unevenly. So the placement starts
+ * from the ring, and then evens out the replicas and the owners (`even-placement.ts`). Zones and hosts outrank an even
+ * load. docs/internals/decisions/0110-even-replicas.md gives the cost in extra moves.
  *
  * The placement does not remember earlier positions, because they would have to be part of the replicated record.
  */
 
+import { FEATURE_LEVELS } from '../feature-levels.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { assignOwners } from './assign-owners.js';
-import { assignReplicas, type Preferences } from './assign-replicas.js';
+import { assignReplicas, PREFERENCES_FIRST, type Preferences } from './assign-replicas.js';
 import { byNodeId } from './by-node-id.js';
 import type { ClusterRecord, Member } from './cluster-record.js';
+import { placeEvenly } from './even-placement.js';
 import type { MakeRing } from './ring.js';
 import { spreadReplicas } from './spread-replicas.js';
-import { zoneOf } from './zones.js';
+import { hostOf, zoneOf } from './zones.js';
 
 /** The nodes that should hold a partition, in order of preference: the first one should lead. */
 export type PartitionPlacement = readonly string[];
@@ -35,13 +33,11 @@ export interface WantedReplicas {
 /** An older record places replicas without regard to hosts. They move at `ringfold upgrade`, which checks for room. */
 const HOST_ZONES_LEVEL = 12;
 
-/** No node holds or leads more than this multiple of the average, rounded up, unless the zones require it. */
+/** Below level 13, no node gets more than this multiple of the average, rounded up, unless the zones require it. */
 const LOAD_MAX = 1.25;
 
 /**
- * Decides which nodes should hold each partition. It depends only on the record, so all leaders agree. Ring preference
- * decides within the load bounds. A partition's replicas are spread evenly over zones, even if that exceeds the
- * bounds.
+ * Decides which nodes should hold each partition. It depends only on the record, so all leaders agree.
  *
  * Only active members get replicas, up to the replication factor. If they are too few, dead members keep their places,
  * last in order. Only draining and removal reduce the number of votes, never a failure.
@@ -49,11 +45,35 @@ const LOAD_MAX = 1.25;
  * This takes about 100 ms for 4,096 partitions, so cache the result until `record.index` changes.
  */
 export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placement {
-  const nodes = record.members.filter((member) => member.status === 'active');
+  const nodes = record.members.filter((member) => member.status === 'active').sort(byNodeId);
   if (nodes.length === 0) return record.partitions.map(() => []);
   const replicaCount = Math.min(record.replicationFactor, nodes.length);
+  const place = record.featureLevel >= FEATURE_LEVELS.evenReplicas ? evenNodeIds : boundedNodeIds;
+  const kept = keptPlaces(record, nodes.length);
+  return place(record, nodes, replicaCount, preferencesOf(record, nodes, makeRing)).map(
+    (living, partition) => [...moved(living, partition, record), ...kept],
+  );
+}
+
+function evenNodeIds(record: ClusterRecord, nodes: Member[], replicaCount: number, preferences: Preferences) {
+  const sites = nodes.map((node) => ({ nodeId: node.nodeId, zone: zoneOf(node), host: hostOf(node) }));
+  const count = Math.min(PREFERENCES_FIRST, nodes.length);
+  // A partition that needs more than its first preferences takes the other nodes in order of id.
+  const choices = record.partitions.map((_, at) => [
+    ...preferences(at, count).map((node) => sites[node]!),
+    ...sites,
+  ]);
+  return placeEvenly(sites, choices, replicaCount).map((held) => held.map(({ nodeId }) => nodeId));
+}
+
+/** The previous release's placement, which must not change: leaders of both releases alternate during a roll. */
+function boundedNodeIds(
+  record: ClusterRecord,
+  nodes: Member[],
+  replicaCount: number,
+  preferences: Preferences,
+) {
   const partitionCount = record.partitions.length;
-  const preferences = preferencesOf(record, nodes, makeRing);
   const zones = zoneNumbers(nodes, record.featureLevel >= HOST_ZONES_LEVEL);
   const replicas = assignReplicas({
     partitionCount,
@@ -68,11 +88,7 @@ export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placemen
     ...replicas[partition]!.filter((node) => node !== owner),
   ]);
   const spread = spreadReplicas({ replicas: balanced, preferences, zones, loadMax });
-  const kept = keptPlaces(record, nodes.length);
-  return spread.map((held, partition) => {
-    const living = held.map((node) => nodes[node]!.nodeId);
-    return [...moved(living, partition, record), ...kept];
-  });
+  return spread.map((held) => held.map((node) => nodes[node]!.nodeId));
 }
 
 /** Applies the operators' moves. A move has no effect while its target is not active. */

@@ -17,3 +17,31 @@ export function zoneOf(member: PlacedMember): string {
 export function hostOf({ addresses }: Pick<Member, 'addresses'>): string | undefined {
   return splitHostPort(addresses.peer)?.host.toLowerCase();
 }
+
+/** Where a node runs. */
+export interface Site {
+  readonly nodeId: string;
+  readonly zone: string;
+  readonly host: string | undefined;
+}
+
+/** More than a group has voters, so that a shared zone always outweighs shared hosts. */
+const ZONE_WEIGHT = 100;
+
+/** Returns how badly a node would fit beside others, by the number in its zone and then by the number on its host. */
+export function crowding({ zone, host }: Site, others: readonly Site[]): number {
+  let sum = 0;
+  for (const other of others) if (other.zone === zone) sum += ZONE_WEIGHT + Number(other.host === host);
+  return sum;
+}
+
+/** Repeatedly picks the first of the nodes that fit best beside the chosen ones. */
+export function spreadOver<Node extends Site>(nodes: readonly Node[], count: number): Node[] {
+  const chosen: Node[] = [];
+  const cost = (node: Node) => (chosen.includes(node) ? Infinity : crowding(node, chosen));
+  while (chosen.length < count) {
+    const least = nodes.some((node) => cost(node) === 0) ? 0 : Math.min(...nodes.map(cost));
+    chosen.push(nodes.find((node) => cost(node) === least)!);
+  }
+  return chosen;
+}

@@ -289,7 +289,7 @@ export class Coordinator {
   }
 
   private place(record: ClusterRecord): void {
-    if (record.members === this.placedRecord?.members) return;
+    if (record === this.placedRecord) return;
     this.placedRecord = record;
     this.placement = placementOf(record, this.options.makeRing);
   }

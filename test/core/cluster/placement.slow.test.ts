@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import type { ClusterRecord, Member } from '../../../src/core/cluster/cluster-record.js';
 import { loadMax, type Placement, placementOf } from '../../../src/core/cluster/placement.js';
+import { FEATURE_LEVEL, PREVIOUS_LEVEL } from '../../../src/core/feature-levels.js';
 import { member, recordOf } from '../../support/cluster-records.js';
 import { seededPrng } from '../../support/seeds.js';
 import { isThorough, times } from '../../support/thorough.js';
@@ -30,8 +31,9 @@ const records = fc
     members,
     partitionCount: fc.oneof(fc.integer({ min: 1, max: 12 }), fc.constantFrom(64, 200)),
     replicationFactor: fc.constantFrom(1, 3, 5, 9),
+ featureLevel: fc.constantFrom(PREVIOUS_LEVEL, FEATURE_LEVEL),
   })
-  .map((some) => recordOf(some.members, some));
+  .map((some) => ({ ...recordOf(some.members, some), featureLevel: some.featureLevel }));
 
 const activeOf = (record: ClusterRecord) => record.members.filter(({ status }) => status === 'active');
 const placed = (record: ClusterRecord) => placementOf(record, makeHashringRing);
@@ -74,9 +76,10 @@ describe('placement of any cluster', () => {
     );
   });
 
-  it('burdens no node with more than its bound, neither in replicas nor in partitions to lead', async () => {
+  it('burdens no node with more than its bound below level 13, in replicas or partitions to lead', async () => {
     await fc.assert(
-      fc.property(records, (record) => {
+      fc.property(records, (any) => {
+ const record = { ...any, featureLevel: PREVIOUS_LEVEL };
         const count = activeOf(record).length;
         const placement = placed(record);
         const replicas = placement.flat();
@@ -129,7 +132,7 @@ describe('placement of any cluster', () => {
     );
   });
 
-  it("has the ring's own replicas where the ring burdens nobody too much and there are no zones", async () => {
+  it("has the ring's own replicas below level 13, without zones and where it burdens nobody too much", async () => {
     let compared = 0;
     const plain = fc.record({ seed: fc.nat(), nodes: fc.integer({ min: 1, max: 8 }) });
     await fc.assert(
@@ -187,7 +190,7 @@ function moveRatios(seed: number, nodes: number, options: Parameters<typeof grow
   return { added, removed };
 }
 
-describe('a node that comes or goes', () => {
+describe('a node that comes or goes below level 13', () => {
   // Replicas are whole and bounds are tight: where a node has a handful, one more or less is a large part of them.
   it.each([
     { zoneCount: undefined, replicasPerNodeMin: 24 },
@@ -230,8 +233,11 @@ describe('a node that comes or goes', () => {
     );
   });
 
+});
+
+describe('a large cluster', () => {
   it('is placed soon: 4,096 partitions on 50 nodes', () => {
-    const record = grown(1, 50, { partitionCount: 4096, zoneCount: 3 });
+    const record = { ...grown(1, 50, { partitionCount: 4096, zoneCount: 3 }), featureLevel: FEATURE_LEVEL };
     const durationsMs = Array.from({ length: times(1, 10) }, () => {
       const startMs = performance.now();
       expect(placed(record)).toHaveLength(4096);

@@ -124,10 +124,8 @@ describe('nodes without a zone', () => {
       .map((nodeId) => nodeId[0])
       .sort()
       .join('');
-  const atLevel11 = (members: readonly Member[]) => ({
-    ...recordOf(members),
-    featureLevel: 11,
-  });
+  const placedAt = (featureLevel: number, members: readonly Member[]) =>
+    placementOf({ ...recordOf(members), featureLevel }, makeHashringRing);
 
   it('are spread over their hosts', () => {
     const members = onHosts('aAbbcc');
@@ -137,13 +135,16 @@ describe('nodes without a zone', () => {
 
   it('keep the places of level 11 until the upgrade', () => {
     const apart = onHosts('aabbcc').map((one) => ({ ...one, zone: one.nodeId }));
-    expect(placementOf(atLevel11(onHosts('aabbcc')), makeHashringRing)).toEqual(placed(apart));
+    expect(placedAt(11, onHosts('aabbcc'))).toEqual(placedAt(12, apart));
   });
 
-  it.each(['aaa', 'aaaa', 'aaaaaaa', 'abcdefg'])('on the hosts %s are not moved by the upgrade', (hosts) => {
-    const members = onHosts(hosts);
-    expect(placed(members)).toEqual(placementOf(atLevel11(members), makeHashringRing));
-  });
+  it.each(['aaa', 'aaaa', 'aaaaaaa', 'abcdefg'])(
+    'on the hosts %s are not moved by the raise to level 12',
+    (hosts) => {
+      const members = onHosts(hosts);
+      expect(placedAt(12, members)).toEqual(placedAt(11, members));
+    },
+  );
 });
 
 describe('the replicas of a partition', () => {
