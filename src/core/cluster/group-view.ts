@@ -1,6 +1,7 @@
 import type { MemberHealth } from '../cluster-admin.js';
 import type { Configuration, Replica, ReplicaId, ReplicaProgress } from '../raft/types.js';
 import type { WantedReplicas } from './placement.js';
+import { crowding, type Site } from './zones.js';
 
 /** What a group's leader knows when it asks for its next step. */
 export interface GroupView {
@@ -11,6 +12,8 @@ export interface GroupView {
   readonly progress: readonly ReplicaProgress[];
   readonly commitIndex: number;
   readonly wanted: WantedReplicas;
+  /** Where the members run. Default: unknown. */
+  readonly sites?: ReadonlyMap<string, Site>;
   /** The failure detector's view, by node id. A missing node counts as unknown. */
   readonly health: ReadonlyMap<string, MemberHealth>;
   /** Nodes that can vote, but are too slow to take over. Default: none. */
@@ -40,7 +43,7 @@ export class Group {
   readonly wanted: WantedReplicas;
   readonly voters: readonly Replica[];
   readonly learners: readonly Replica[];
-  /** Voters that the placement does not want: the unreachable, the unfit, the fit ones, and then the leader. */
+  /** Voters that the placement does not want: the unreachable, the unfit, and the fit ones, each by crowding. */
   readonly leaving: readonly Replica[];
   private readonly view: GroupView;
   private readonly progress: ReadonlyMap<ReplicaId, ReplicaProgress>;
@@ -53,11 +56,22 @@ export class Group {
     const replicas = [...view.configuration.replicas].sort((one, other) => one.id - other.id);
     this.voters = replicas.filter(({ role }) => role === 'voter');
     this.learners = replicas.filter(({ role }) => role === 'learner');
-    const rank = (replica: Replica) =>
-      replica.id === this.leader ? 3 : Number(this.isLive(replica)) + Number(this.isFit(replica));
+    const isLeader = ({ id }: Replica) => id === this.leader;
+    const rank = (one: Replica) => (isLeader(one) ? 2 : Number(this.isLive(one)) + Number(this.isFit(one)));
+    const siteOf = ({ nodeId }: Replica) => view.sites?.get(nodeId);
+    const sites = this.voters.flatMap((voter) => siteOf(voter) ?? []);
+    // A voter beside its replacement leaves first, or their host would have two votes until the next copy is done.
+    const crowded = (one: Replica) =>
+      !siteOf(one) || (isLeader(one) && !this.bestSuccessor) ? 0 : crowding(siteOf(one)!, sites);
     this.leaving = this.voters
       .filter(({ nodeId }) => !view.wanted.voters.includes(nodeId))
-      .sort((one, other) => rank(one) - rank(other) || one.id - other.id);
+      .sort(
+        (one, other) =>
+          rank(one) - rank(other) ||
+          crowded(other) - crowded(one) ||
+          Number(isLeader(one)) - Number(isLeader(other)) ||
+          one.id - other.id,
+      );
   }
 
   /** Whether the replica can vote. This depends on its contact with the leader, not on the failure detector. */

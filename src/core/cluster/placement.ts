@@ -15,7 +15,7 @@ import type { ClusterRecord, Member } from './cluster-record.js';
 import { placeEvenly } from './even-placement.js';
 import type { MakeRing } from './ring.js';
 import { spreadReplicas } from './spread-replicas.js';
-import { hostOf, zoneOf } from './zones.js';
+import { siteOf, zoneOf } from './zones.js';
 
 /** The nodes that should hold a partition, in order of preference: the first one should lead. */
 export type PartitionPlacement = readonly string[];
@@ -42,7 +42,7 @@ const LOAD_MAX = 1.25;
  * Only active members get replicas, up to the replication factor. If they are too few, dead members keep their places,
  * last in order. Only draining and removal reduce the number of votes, never a failure.
  *
- * This takes about 100 ms for 4,096 partitions, so cache the result until `record.index` changes.
+ * This takes 100 to 200 ms for 4,096 partitions, so cache the result until `record.index` changes.
  */
 export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placement {
   const nodes = record.members.filter((member) => member.status === 'active').sort(byNodeId);
@@ -56,7 +56,7 @@ export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placemen
 }
 
 function evenNodeIds(record: ClusterRecord, nodes: Member[], replicaCount: number, preferences: Preferences) {
-  const sites = nodes.map((node) => ({ nodeId: node.nodeId, zone: zoneOf(node), host: hostOf(node) }));
+  const sites = nodes.map(siteOf);
   const count = Math.min(PREFERENCES_FIRST, nodes.length);
   // A partition that needs more than its first preferences takes the other nodes in order of id.
   const choices = record.partitions.map((_, at) => [

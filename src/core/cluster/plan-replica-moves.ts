@@ -104,7 +104,7 @@ function mayLoseTwo(group: Group): boolean {
   return toleratedThen >= Math.min(toleratedNow, toleratedAtMost);
 }
 
-/** Drops the first leaving voter. The leader comes last, and hands over instead. */
+/** Drops the first leaving voter. The leader hands over instead. */
 function dropLeaving(group: Group): Step | undefined {
   const leaving = group.leaving[0];
   if (leaving === undefined) return undefined;

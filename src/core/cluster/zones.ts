@@ -25,6 +25,10 @@ export interface Site {
   readonly host: string | undefined;
 }
 
+export function siteOf(member: PlacedMember): Site {
+  return { nodeId: member.nodeId, zone: zoneOf(member), host: hostOf(member) };
+}
+
 /** More than a group has voters, so that a shared zone always outweighs shared hosts. */
 const ZONE_WEIGHT = 100;
 

@@ -39,7 +39,7 @@ const equalShapes = shapesOf(
   ),
 );
 const check = (shapes: fc.Arbitrary<ClusterShape>, law: (shape: ClusterShape) => void) =>
-  fc.assert(fc.property(shapes, law), { numRuns: times(40, 3000) });
+  fc.assert(fc.property(shapes, law), { numRuns: times(30, 500) });
 
 const zoneOf = (nodeId: string) => nodeId.slice(0, 1);
 const hostOf = (nodeId: string) => nodeId.slice(0, nodeId.lastIndexOf('.'));

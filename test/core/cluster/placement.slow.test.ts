@@ -31,7 +31,7 @@ const records = fc
     members,
     partitionCount: fc.oneof(fc.integer({ min: 1, max: 12 }), fc.constantFrom(64, 200)),
     replicationFactor: fc.constantFrom(1, 3, 5, 9),
- featureLevel: fc.constantFrom(PREVIOUS_LEVEL, FEATURE_LEVEL),
+    featureLevel: fc.constantFrom(PREVIOUS_LEVEL, FEATURE_LEVEL),
   })
   .map((some) => ({ ...recordOf(some.members, some), featureLevel: some.featureLevel }));
 
@@ -79,7 +79,7 @@ describe('placement of any cluster', () => {
   it('burdens no node with more than its bound below level 13, in replicas or partitions to lead', async () => {
     await fc.assert(
       fc.property(records, (any) => {
- const record = { ...any, featureLevel: PREVIOUS_LEVEL };
+        const record = { ...any, featureLevel: PREVIOUS_LEVEL };
         const count = activeOf(record).length;
         const placement = placed(record);
         const replicas = placement.flat();
@@ -232,7 +232,6 @@ describe('a node that comes or goes below level 13', () => {
         `to ${worst.nodes} nodes`,
     );
   });
-
 });
 
 describe('a large cluster', () => {

@@ -292,3 +292,19 @@ describe('leadership', () => {
     expect(step({ ...given, quarantined: 'b' })).toBe('hand to a');
   });
 });
+
+describe('a move of two replicas inside their hosts', () => {
+  const sites = new Map(
+    nodesIn('a1 a2 b1 c1 c2').map((nodeId) => [nodeId, { nodeId, zone: 'east', host: nodeId[0] }]),
+  );
+  const halfway = { voters: 'b1 c1 a1 a2', learners: 'c2', wanted: 'b1 a2 c2', behind: 'c2' };
+
+  it.each([
+    ['drops the voter beside the promoted one', {}, {}, 'remove a1'],
+    ['hands over if that is the leader', { leader: 'a1' }, {}, 'hand to b1'],
+    ['goes on if nobody can take over', { leader: 'a1' }, { unelectableNodeIds: ['b1', 'a2'] }, 'remove c1'],
+    ['drops a silent voter first', { silent: 'c1' }, {}, 'remove c1'],
+  ])('%s', (_name, given, changes, expected) => {
+    expect(step({ ...halfway, ...given }, { sites, ...changes })).toBe(expected);
+  });
+});

@@ -37,7 +37,9 @@ it.skipIf(!hasTestDatabase())('the upgrade gives running nodes equal shares of t
     await Promise.all(nodes.map((node) => node.close()));
     await database.stop();
   });
-  await waitUntil(() => nodes.every((node) => node.record!.members.filter(({ status }) => status === 'active').length === 4));
+  await waitUntil(() =>
+    nodes.every((node) => node.record!.members.filter(({ status }) => status === 'active').length === 4),
+  );
 
   await nodes[0]!.admin.upgrade({ checkOnly: false }, anyCall);
 

@@ -6,6 +6,7 @@ import {
   votersOf,
   type WantedReplicas,
 } from '../../../core/cluster/placement.js';
+import { type Site, siteOf } from '../../../core/cluster/zones.js';
 import type { MakeRing } from '../../../ports/ring.js';
 import { CLUSTER_GROUP, partitionOf } from '../group-ids.js';
 import type { KnownCluster } from './known-cluster.js';
@@ -14,6 +15,7 @@ interface Placed {
   readonly record: ClusterRecord;
   readonly placement: Placement;
   readonly clusterGroup: WantedReplicas;
+  readonly sites: ReadonlyMap<string, Site>;
 }
 
 /** The placement that the current record implies, computed once per record. */
@@ -31,6 +33,11 @@ export class CurrentPlacement {
   get current(): Placement {
     const { record } = this.cluster;
     return record === undefined ? [] : this.placedBy(record).placement;
+  }
+
+  /** Where the members run, by node id. */
+  get sites(): Placed['sites'] {
+    return this.placedBy(this.cluster.record!).sites;
   }
 
   /** Returns the placement of the partitions at a higher feature level, or undefined if no replica would move. */
@@ -64,7 +71,8 @@ export class CurrentPlacement {
   private placedBy(record: ClusterRecord): Placed {
     if (this.placed?.record !== record) {
       const placement = placementOf(record, this.makeRing);
-      this.placed = { record, placement, clusterGroup: clusterGroupPlacement(record) };
+      const sites = new Map(record.members.map((member) => [member.nodeId, siteOf(member)]));
+      this.placed = { record, placement, sites, clusterGroup: clusterGroupPlacement(record) };
     }
     return this.placed;
   }

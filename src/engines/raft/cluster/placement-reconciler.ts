@@ -20,7 +20,7 @@ export interface ReconcilerOptions {
   clock: Clock;
   logger: Logger;
   groups: Pick<GroupRuntime, 'replicas' | 'isQuarantined'>;
-  placement: Pick<CurrentPlacement, 'wantedOf'>;
+  placement: Pick<CurrentPlacement, 'wantedOf' | 'sites'>;
   founding: { readonly lacksHosts: boolean; reason(): string | undefined };
   membership: Pick<Membership, 'members'>;
   judge: Pick<
@@ -156,6 +156,7 @@ export class Reconciler {
       leader: raft.replicaId,
       progress: raft.progress(),
       commitIndex: raft.commit,
+      sites: placement.sites,
       wanted,
       health,
       unelectableNodeIds: founding.reason() ? wanted.voters : judge.unelectableNodeIds,

@@ -44,7 +44,7 @@ function look(
       } as never,
       isQuarantined: () => false,
     },
-    placement: { wantedOf: () => ({ voters: ['a', 'b', 'c'], learners: [] }) },
+    placement: { wantedOf: () => ({ voters: ['a', 'b', 'c'], learners: [] }), sites: new Map() },
     membership: {
       members: () => Object.entries(health).map(([nodeId, health]) => ({ nodeId, health }) as never),
     },
