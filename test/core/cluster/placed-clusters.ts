@@ -1,6 +1,7 @@
 import { makeHashringRing } from '../../../src/adapters/hashring-ring.js';
 import type { ClusterRecord } from '../../../src/core/cluster/cluster-record.js';
 import { type Placement, placementOf } from '../../../src/core/cluster/placement.js';
+import type { Ring } from '../../../src/core/cluster/ring.js';
 import { FEATURE_LEVEL } from '../../../src/core/feature-levels.js';
 import { member, recordOf } from '../../support/cluster-records.js';
 import { seededPrng } from '../../support/seeds.js';
@@ -34,7 +35,16 @@ export function clusterOf(shape: ClusterShape, featureLevel = FEATURE_LEVEL): Cl
   return { ...recordOf(members, shape), featureLevel };
 }
 
-export const placed = (record: ClusterRecord) => placementOf(record, makeHashringRing);
+const RINGS_MAX = 250;
+const rings = new Map<string, Ring>();
+
+/** Making a ring takes longer than placing a small cluster on it. */
+function cachedRing(nodeIds: readonly string[]): Ring {
+  if (rings.size > RINGS_MAX) rings.clear();
+  return rings.getOrInsertComputed(nodeIds.join(), () => makeHashringRing(nodeIds));
+}
+
+export const placed = (record: ClusterRecord) => placementOf(record, cachedRing);
 
 /** How often each member is among the ids. */
 export function countsIn({ members }: ClusterRecord, nodeIds: readonly string[]): number[] {
