@@ -343,10 +343,6 @@ describe('a node that is cut off', () => {
     const cluster = new Cluster({ settings: { partitions: 2, replicationFactor: 1 } });
     await cluster.start('a', 'b');
     const [last, other] = await nodesByRole(cluster);
-    await cluster.run(
-      last.node.admin.movePartition({ partition: 1, fromNodeId: last.id, toNodeId: other.id }),
-    );
-    await cluster.settle();
     const feed = subscribe(last);
     await cluster.pass(STARTED_MS);
 

@@ -315,7 +315,16 @@ describe('a node on an old copy of its data directory', () => {
     const voter = cluster.leaderOf(0)!;
     const revert = await copyOf(voter);
     const { child } = await voter.node.admin.splitPartition({ partition: 0 });
-    await cluster.until(() => cluster.leaderOf(child) === voter, 'the split');
+    await cluster.until(() => cluster.leaderOf(child) !== undefined, 'the split');
+    await cluster.settled();
+    // The placement evens out the nodes, so it may have taken a half away.
+    for (const partition of [0, child]) {
+      const fromNodeId = cluster.leaderOf(partition)!.id;
+      if (fromNodeId !== voter.id)
+        await voter.node.admin.movePartition({ partition, fromNodeId, toNodeId: voter.id });
+    }
+    await cluster.until(() => [0, child].every((one) => cluster.leaderOf(one) === voter), 'the moves');
+    await cluster.settled();
     await cluster.crash(voter);
     await revert();
     await sleep(cluster.clock, A_WHILE_MS);
