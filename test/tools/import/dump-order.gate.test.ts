@@ -146,6 +146,18 @@ describe('a later dump', () => {
     expect(await stored(owner)).toEqual([1, 2, 3, 4, 8]);
   });
 
+  it('finds a late row amid a long overlap, and continues after one without it', async () => {
+    const owner = newOwner();
+    const ids = Array.from({ length: 60 }, (_, at) => at + 1);
+    const whole = ids.filter((id) => id !== 25);
+    await importing(rowsOf(owner, ...whole.slice(0, 40)));
+    expect([(await importing(rowsOf(owner, ...ids))).exitCode, await stored(owner)]).toEqual([
+      4,
+      whole.slice(0, 40),
+    ]);
+    expect([(await importing(rowsOf(owner, ...whole))).exitCode, await stored(owner)]).toEqual([0, whole]);
+  });
+
   it('is refused if its times show that it is the older one', async () => {
     const owner = newOwner();
     const at = (id: number, time: string) => [{ id, owner, points: 1, at: `2026-03-02T${time}Z` }];

@@ -68,7 +68,7 @@ export function warningsOf({
     refused !== undefined &&
       refusedFailure === undefined &&
       refused.lineCount > 0 &&
-      `${counted(refused.lineCount, 'bad line')} saved in ${refused.path}.${tally ? ' Correct that file and import it.' : ''}`,
+      `${counted(refused.lineCount, 'bad line')} saved in ${refused.path}.${notes.sortedBy === undefined ? ' Correct that file and import it.' : ''}`,
   ];
   return warnings.filter((warning) => typeof warning === 'string');
 }

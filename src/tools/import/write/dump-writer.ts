@@ -25,6 +25,8 @@ import type { Remarks } from '../report/remarks.js';
 import type { DryRunStore } from './dry-run-store.js';
 
 const STREAMS_AT_ONCE_MAX = 64;
+/** With so many appends of a stream in a batch, it pays to ask which of them are stored already. */
+const CHECKED_APPENDS_MIN = 16;
 
 const BEGINS_LATE: Remark = {
   code: 'stream-begins-late',
@@ -35,7 +37,7 @@ const BEGINS_LATE: Remark = {
 const HELD_BACK: Remark = {
   code: 'stream-held-back',
   text: (count) =>
-    `${counted(count, 'line')} followed a refused event in a stream, and were held back as bad lines. Import them together with that event, before any newer dump.`,
+    `The import has held back ${counted(count, 'bad line')} after a refused event of the same stream. Settle that event, and import this dump again before any newer one.`,
 };
 
 interface Parts {
@@ -66,7 +68,11 @@ export class DumpWriter {
   async write(batch: readonly NumberedAppend[], fates: Fates, send: Send): Promise<void> {
     const { planned, callOptions, badLines } = this.#parts;
     await planned?.foresee(batch.filter(isChained), callOptions);
-    for (const waiting of wavesOf(batch)) {
+    const streams = [...Map.groupBy(batch, ({ customerId }) => customerId).values()];
+    const long = streams.filter((own) => own.length >= CHECKED_APPENDS_MIN && own.every(isChained));
+    const begun = await this.#storedAmong(long.map(([first]) => first!));
+    const stored = await this.#storedAmong(long.filter(([first]) => begun.has(first!)).flat());
+    for (const waiting of wavesOf(streams, stored)) {
       const wave = waiting.filter((append) => !this.#holdsBack(append));
       await this.#sendWave(wave, fates, send);
       for (const append of wave) {
@@ -76,6 +82,11 @@ export class DumpWriter {
         else if (removalPositionOf(fate) === undefined) badLines.stopStream(append.record);
       }
     }
+  }
+
+  async #storedAmong(appends: readonly NumberedAppend[]): Promise<Set<NumberedAppend>> {
+    const checks = await this.#parts.store.checkAppends(appends, this.#parts.callOptions);
+    return new Set(appends.filter((_, at) => checks[at]!.status === 'stored'));
   }
 
   #holdsBack(append: NumberedAppend): boolean {
@@ -129,13 +140,23 @@ function isChained({ record, aggregate }: NumberedAppend): boolean {
   return record.sorted !== undefined && aggregate !== 'customer' && !isReserved(aggregate);
 }
 
-/** The appends of one record for the built-in customer share a wave, because they are compared together. */
-function wavesOf(batch: readonly NumberedAppend[]): NumberedAppend[][] {
+/**
+ * The appends of one record for the built-in customer share a wave, because they are compared together. So do stored
+ * appends, because they change nothing.
+ */
+function wavesOf(
+  streams: readonly NumberedAppend[][],
+  stored: ReadonlySet<NumberedAppend>,
+): NumberedAppend[][] {
   const waves: NumberedAppend[][] = [];
-  for (const own of Map.groupBy(batch, ({ customerId }) => customerId).values()) {
-    let at = -1;
+  for (const own of streams) {
+    let at = 0;
     for (const [index, append] of own.entries()) {
-      if (isChained(append) || append.record !== own[index - 1]?.record) at++;
+      const before = own[index - 1];
+      const isWithBefore = isChained(append)
+        ? stored.has(append) && stored.has(before!)
+        : append.record === before?.record;
+      if (index > 0 && !isWithBefore) at++;
       waves[at] ??= [];
       waves[at]!.push(append);
     }
