@@ -30,7 +30,8 @@ describe('a founded cluster of 64 partitions', () => {
     expect(moves).toBeGreaterThanOrEqual(planned);
     // Of those who come together the placement learns one after the other.
     expect(moves).toBeLessThanOrEqual(planned * 1.2);
-    expect(moves).toBeLessThanOrEqual(minimum * 1.3);
+    // Keeping the nodes even costs more moves as each holds fewer replicas (ADR 110).
+    expect(moves).toBeLessThanOrEqual(minimum * (nodes > 12 ? 1.9 : 1.3));
     expect(simulatedMs).toBeLessThanOrEqual(nodes * MS_PER_NODE_MAX);
     expect(appendsAcknowledged).toBeGreaterThan(simulatedMs / 1000);
   });
