@@ -7,7 +7,7 @@
  * - The same file and options give the same append ids, so a second import stores nothing twice. The stage asks a node
  *   only about a customer id that is not in its normal form (`StoredIds`).
  * - Every record yields appends, a `LeftOut` or a `RefusedLine`. The appends of one record are adjacent.
- * - Records keep the order of the file, except in a dump of an event store, which is sorted by revision.
+ * - Records keep the order of the file, except in a dump of an event store, whose streams are sorted by revision.
  * - Memory is bounded. Text is streamed, and rows that wait for their record or for their turn in a dump spill
  *   to a temporary file. Only a workbook is loaded whole, up to a limit.
  */

@@ -16,6 +16,8 @@ import type { Row } from './row-gatherer.js';
 /** These bound the rows that are mapped before the event loop gets a turn. */
 const CHUNK_ROWS_MAX = 500;
 const CHUNK_LENGTH_MAX = 512 * 1024;
+/** A stream's events are stored one at a time, so a file that has one stream after another is interleaved. */
+const STREAM_SPACING = 1000;
 const OWN_EVENT = "with the event store's own events";
 /** So many streams that count for themselves are almost sure to share a revision. */
 const SERIAL_STREAMS_MIN = 10;
@@ -88,10 +90,13 @@ export class DumpReader {
       !this.#countsFromZero &&
       (this.#sorter.streamCount >= SERIAL_STREAMS_MIN || !isUsualRevisionName(this.#columns.revision)) &&
       !this.#sorter.sharesRevisions();
+    // Which customer a record belongs to can depend on the records before it.
+    const areIndependent = this.#streamsAreCustomers && this.#options.chosen.mapping.aggregate !== 'customer';
+    const spacing = areIndependent ? STREAM_SPACING : 0;
     let items: ReadItem[] = [];
     let place = 0;
     let length = 0;
-    for (const sorted of isSorted ? this.#sorter.inRevisionOrder() : this.#sorter.inFileOrder()) {
+    for (const sorted of isSorted ? this.#sorter.inRevisionOrder(spacing) : this.#sorter.inFileOrder()) {
       items.push(...this.#itemsOf(sorted, place++));
       length += sorted.row.text.length;
       if (place % CHUNK_ROWS_MAX !== 0 && length < CHUNK_LENGTH_MAX) continue;

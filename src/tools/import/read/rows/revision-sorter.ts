@@ -3,7 +3,7 @@ import { type Row, rowOf, spooledRow } from './row-gatherer.js';
 import { Spool } from './spool.js';
 
 /**
- * Each record takes about 50 bytes of memory, and each stream about 200 more.
+ * Each record takes about 60 bytes of memory, and each stream about 200 more.
  * @limit import Records in a dump that is sorted by revision. The file is refused before anything is stored. Split it by
  * stream, or into parts with ascending revisions.
  */
@@ -27,8 +27,8 @@ export interface SortedRow {
 }
 
 /**
- * Sorts the rows of each stream by revision. They only swap places among themselves, so a file that is in order stays as
- * it is, and so do rows with equal revisions. The rows wait in a spool.
+ * Sorts the rows of each stream by revision. Without spacing, they only swap places among themselves, so a file that is in
+ * order stays as it is. Rows with equal revisions keep their order. The rows wait in a spool.
  */
 export class RevisionSorter {
   readonly #recordsMax: number;
@@ -98,7 +98,8 @@ export class RevisionSorter {
     return undefined;
   }
 
-  *inRevisionOrder(): Generator<SortedRow> {
+  /** @param spacing how many places of the file apart the rows of one stream should be, if other rows can fill them */
+  *inRevisionOrder(spacing: number): Generator<SortedRow> {
     const sorted = this.#sort();
     /** For each stream, the place in `sorted` of its next row. */
     const next = new Uint32Array(this.#streamNumbers.size);
@@ -106,7 +107,8 @@ export class RevisionSorter {
       const stream = this.#streams[sorted[at]!]!;
       if (stream !== NO_STREAM) next[stream] = at;
     }
-    for (const [slot, streamNumber] of this.#streams.entries()) {
+    for (const slot of this.#spacedSlots(spacing)) {
+      const streamNumber = this.#streams[slot]!;
       if (streamNumber === NO_STREAM) {
         yield { row: this.#rowAt(slot), position: undefined, previousRevision: undefined };
         continue;
@@ -130,6 +132,17 @@ export class RevisionSorter {
 
   close(): void {
     this.#spool.close();
+  }
+
+  #spacedSlots(spacing: number): Uint32Array {
+    const earliest = new Float64Array(this.streamCount);
+    const places = Float64Array.from(this.#streams, (stream, slot) => {
+      if (stream === NO_STREAM) return slot;
+      const place = Math.max(slot, earliest[stream]!);
+      earliest[stream] = place + spacing;
+      return place;
+    });
+    return Uint32Array.from(places.keys()).sort((a, b) => places[a]! - places[b]! || a - b);
   }
 
   *#rowsAfter(at: number): Generator<Row> {
