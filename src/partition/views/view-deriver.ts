@@ -138,8 +138,8 @@ export class Deriver implements EagerViews {
       this.trackOf(view),
       this.isWanted(view, storedIds),
     );
-    const hasStopped = build.state !== 'unasked' && this.#failureOf(view) !== undefined;
-    return hasStopped ? { ...build, state: 'stopped' } : build;
+    const cannotAnswer = this.#failureOf(view) !== undefined || this.faultsOf(view).isPartial;
+    return build.state !== 'unasked' && cannotAnswer ? { ...build, state: 'stopped' } : build;
   }
 
   /** What keeps the view from answering, or from being complete. */

@@ -199,14 +199,7 @@ export class FileImport {
     const store = planned ?? asAsked(writes!.store);
     const announced = client ? audience.around(store, client, callOptions) : store;
     const people = peopleChecks(dryRun?.peopleFor(client) ?? client!, callOptions, options);
-    const dumps = new DumpWriter({
-      store,
-      planned,
-      callOptions,
-      badLines,
-      remarks: written.remarks,
-      onRemoved: options.onRemoved,
-    });
+    const dumps = new DumpWriter({ store, planned, callOptions, badLines, remarks: written.remarks });
     const writer = new AppendWriter(announced, callOptions, policyOf(options), compared, people, dumps);
     const sender = new AppendSender(writer, written, badLines, (append) => this.#preview?.add(append));
     const { streams, optOuts } = writer;

@@ -63,11 +63,8 @@ export interface SortedPosition {
   readonly place: number;
   /** Its stream in the store that it comes from. */
   readonly streamNumber: number;
-  /**
-   * Its revision there, and how many events must be stored before it if it is the first append of its stream. Undefined
-   * if the column numbers the whole table.
-   */
-  readonly counted: { readonly revision: number; readonly earlierCountMin: number } | undefined;
+  /** How many events its revision lets the stream have before it. Undefined if the column numbers the whole table. */
+  readonly counted: { readonly earlierCountMin: number; readonly earlierCountMax: number } | undefined;
   /** False if several such streams may go to one customer. */
   readonly isWholeStream: boolean;
   /** Maps the later records of its stream ahead of their turn. */

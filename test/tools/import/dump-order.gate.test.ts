@@ -138,6 +138,10 @@ describe('a later dump', () => {
     for (const _ of ['first removal', 'second removal']) {
       await client.remove(owner, { aggregate: 'account' });
       expect([(await importing(whole)).exitCode, await stored(owner)]).toEqual([1, []]);
+      expect([(await importing(whole, '--on-removed', 'skip')).exitCode, await stored(owner)]).toEqual([
+        0,
+        [],
+      ]);
       expect(await importing(whole, '--on-removed', 'restore')).toMatchObject({ exitCode: 0, notes: '' });
       expect(await stored(owner)).toEqual([1, 2, 3, 4]);
     }
@@ -162,7 +166,9 @@ describe('a later dump', () => {
     const owner = newOwner();
     const at = (id: number, time: string) => [{ id, owner, points: 1, at: `2026-03-02T${time}Z` }];
     await importing(at(50, '12:00:00'));
-    expect(await importing(at(60, '11:59:00'))).toMatchObject({ exitCode: 0 });
+    // A row's time is often the start of its transaction, so only an overlap shows that an older row follows.
+    expect(await importing(at(60, '11:59:00'))).toMatchObject({ exitCode: 4 });
+    expect(await importing([...at(50, '12:00:00'), ...at(60, '11:59:00')])).toMatchObject({ exitCode: 0 });
     expect(await importing(at(10, '09:00:00'))).toMatchObject({
       exitCode: 4,
       notes: expect.stringContaining('seem to be later'),
@@ -184,6 +190,22 @@ describe('a later dump', () => {
       }
     },
   );
+
+  it('does not advise removing a stream that another program has written to', async () => {
+    const owner = newOwner();
+    await importing(rowsOf(owner, 1, 3));
+    await book(owner, -1);
+    const { notes } = await importing(rowsOf(owner, 1, 2, 3));
+    expect(notes).toContain('has an event from another program');
+    expect(notes).not.toContain('remove');
+  });
+
+  it('skips the new events after removed ones, also if the stream has begun again', async () => {
+    const owner = newOwner();
+    await importing(rowsOf(owner, 2, 3));
+    await client.remove(owner);
+    expect([(await importing(rowsOf(owner, 1, 2, 3, 4))).exitCode, await stored(owner)]).toEqual([1, [1]]);
+  });
 
   it('stops a stream at an append that arrives during the import', async () => {
     const owner = newOwner();
@@ -228,6 +250,6 @@ describe('a dump with a row that has no place', () => {
     const dump = dumpOf(rowsOf(owner, 1, 2, 3)).replace('\n2,', '\nx,');
     const { exitCode, notes } = await importing(dump, '--keep-going');
     expect([exitCode, await stored(owner)]).toEqual([2, []]);
-    expect(notes).toContain('line 3 has no readable stream and revision');
+    expect(notes).toContain('line 3: column "id"');
   });
 });

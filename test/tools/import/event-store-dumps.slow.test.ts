@@ -352,6 +352,49 @@ describe('the order of a dump', () => {
     expect(await numbersOf(stream)).toEqual([0, 2]);
   });
 
+  it('is not asked of a log whose records all have version 1', async () => {
+    const streamId = newStream();
+    await client.append(streamId, { type: 'Counted', data: { n: 0 } }, { aggregate: 'activity' });
+    const file = linesOf([entryOf(streamId, 1, { eventNumber: undefined, version: 1 })]);
+    expect(await importing(FEED, file)).toMatchObject({ exitCode: 0, notes: '' });
+  });
+
+  it('stops at an empty revision in a column with a clear name', async () => {
+    const stream = newStream();
+    const file = linesOf([entryOf(stream, 1), entryOf(stream, 2, { eventNumber: '' }), entryOf(stream, 0)]);
+    expect([(await importing(FEED, file, '--keep-going')).exitCode, await numbersOf(stream)]).toEqual([
+      2,
+      [],
+    ]);
+  });
+
+  it('continues a dump with two events in each row', async () => {
+    const stream = newStream();
+    const mapping = { ...FEED, events: [EVENT, { ...EVENT, key: 'again-{eventId}' }] };
+    for (const [from, to] of [
+      [0, 3],
+      [3, 5],
+    ] as const)
+      expect(await importing(mapping, feedOf(entriesOf(stream, from, to)))).toMatchObject({ exitCode: 0 });
+    expect(await numbersOf(stream)).toEqual(range(0, 5).flatMap((n) => [n, n]));
+  });
+
+  it("holds back a customer's events after a refused one, except for a withdrawal", async () => {
+    const stream = newStream();
+    const events = [
+      ['consent-given', { purpose: 'letter' }],
+      ['unknown', {}],
+      ['tagged', { tag: 'vip' }],
+      ['consent-withdrawn', { purpose: 'letter' }],
+    ] as const;
+    const file = linesOf(events.map(([eventType, data], at) => entryOf(stream, at, { eventType, data })));
+    expect((await importing({ ...FEED, aggregate: 'customer' }, file, '--keep-going')).exitCode).toBe(1);
+    expect((await eventsOf(stream, 'customer')).map(({ type }) => type)).toEqual([
+      'consent-given',
+      'consent-withdrawn',
+    ]);
+  });
+
   it('is refused one record past the limit', () => {
     const sorter = new RevisionSorter(2);
     const add = () => sorter.add({ lineNumber: 1, text: '', cells: [] }, { stream: 'a', revision: 0 });
@@ -399,7 +442,7 @@ describe('a dump in several files', () => {
     [
       'after later revisions',
       [
-        [0, 5, 'skip'],
+        [3, 5, 'skip'],
         [0, 5, 'restore'],
       ],
       ['', OUT_OF_ORDER],

@@ -10,10 +10,9 @@ import type { ImportedAppend, NumberedAppend } from '../imported-append.js';
 import { readRange } from '../read-range.js';
 
 const CHECKED_APPENDS_MAX = 500;
-/** A row's time is often the start of its transaction, so a higher serial number may have a somewhat earlier time. */
-const SERIAL_TIME_SLACK_MS = 3_600_000;
 
-const REBUILD = 'remove the stream, and import its whole history with --on-removed restore';
+const REBUILD =
+  'remove the stream, and import its whole history with --on-removed restore. Events that the dump lacks are then lost';
 const LATER_STORED = `has a later event already. To put this one in its place, ${REBUILD}`;
 const LATER_UNKNOWN = `has imported events that seem to be later, and that this file lacks. If they are earlier, add them to the file. Otherwise ${REBUILD}`;
 const WRITTEN_BY_OTHER =
@@ -40,7 +39,6 @@ export async function orderRefusal(
 ): Promise<RingfoldError | undefined> {
   const { customerId, aggregate, expected, events } = append;
   const { counted, isWholeStream } = append.record.sorted!;
-  if (await hasLaterStored(store, append, options)) return outOfOrder(append, LATER_STORED);
   let last: RecordedEvent | undefined;
   try {
     const afterRevision = head === 0n ? undefined : head - 1n;
@@ -49,16 +47,16 @@ export async function orderRefusal(
     return unlessRefused(thrown) ?? RingfoldError.from(thrown);
   }
   if (last !== undefined && !last.imported) return writtenByOther(append);
+  if (await hasLaterStored(store, append, options)) return outOfOrder(append, LATER_STORED);
   if (!isWholeStream) return undefined;
   // This is NaN unless both events have a time of their own.
   const advanceMs = Number(events[0]!.occurredAt) - Number(last?.isTimeGiven ? last.occurredAt : undefined);
+  if (advanceMs > 0) return undefined;
+  const countMax = counted?.earlierCountMax ?? Number.POSITIVE_INFINITY;
   const hasTooMany = async () =>
-    counted!.revision <= head && counted!.revision <= head - (await firstRevisionOf(store, append, options));
-  // The file's previous event is stored and is not the last one, or the stream is too long for this revision.
-  const isLate =
-    typeof expected === 'bigint' || (counted !== undefined && (await hasTooMany()))
-      ? !(advanceMs > 0)
-      : counted === undefined && advanceMs < -SERIAL_TIME_SLACK_MS;
+    countMax <= head && countMax <= head - (await firstRevisionOf(store, append, options));
+  // The expectation is a revision if the file's previous event is stored. So that event is not the last one.
+  const isLate = advanceMs < 0 || typeof expected === 'bigint' || (await hasTooMany());
   return isLate ? outOfOrder(append, LATER_UNKNOWN) : undefined;
 }
 

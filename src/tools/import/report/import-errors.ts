@@ -26,8 +26,8 @@ function outcomeBefore({ lineNumber, error, record }: BadLineReport, totals: Imp
   return `The lines before it were imported${after}. ${remedy} and ${AGAIN}`;
 }
 
-export function unplacedRowError({ lineNumber }: BadLineReport, fileName: string): RingfoldError {
-  const message = `${fileName} line ${lineNumber} has no readable stream and revision, so no other line is sure to be in order. Nothing was imported. Correct or delete the line, and import the whole dump again`;
+export function unplacedRowError({ lineNumber, error }: BadLineReport, fileName: string): RingfoldError {
+  const message = `${fileName} line ${lineNumber}: ${error.message}\nNothing was imported, because the line may belong anywhere in any stream. Correct it, and import the whole dump again.`;
   return new RingfoldError('INVALID_ARGUMENT', message, { details: { file: fileName, line: lineNumber } });
 }
 

@@ -9,7 +9,7 @@
  */
 import type { CallOptions } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { isReserved } from '../../../core/reserved-names.js';
+import { isReserved, WITHDRAWAL_EVENT } from '../../../core/reserved-names.js';
 import { IMPOSSIBLE_REVISION } from '../../../core/stream/expected-revision.js';
 import { removalPositionOf } from '../../../core/stream/removal-guard.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
@@ -20,7 +20,6 @@ import type { BadLines } from '../bad-lines.js';
 import { orderRefusal, writtenByOther } from '../compare/dump-continuity.js';
 import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
-import type { OnRemoved } from '../option-values.js';
 import type { Remarks } from '../report/remarks.js';
 import type { DryRunStore } from './dry-run-store.js';
 
@@ -47,7 +46,6 @@ interface Parts {
   readonly callOptions: CallOptions;
   readonly badLines: BadLines;
   readonly remarks: Remarks;
-  readonly onRemoved: OnRemoved | undefined;
 }
 
 /** Writes the appends, and records their fates. */
@@ -57,7 +55,7 @@ export class DumpWriter {
   readonly #parts: Parts;
   /**
    * By customer: the last revision that belongs to the file, or undefined if the last answer has not shown it. After a
-   * `removed` event, no new one may begin the stream again. The limit of a sorted dump bounds this map.
+   * `removed` event, no new one may follow. The limit of a sorted dump bounds this map.
    */
   readonly #heads = new Map<string, bigint | 'removed' | undefined>();
 
@@ -92,6 +90,8 @@ export class DumpWriter {
   #holdsBack(append: NumberedAppend): boolean {
     const { badLines, remarks } = this.#parts;
     if (!badLines.isHeldBack(append.record)) return false;
+    // An opt-out must count, whatever became of the events before it.
+    if (!isChained(append) && append.events.some(({ type }) => type === WITHDRAWAL_EVENT)) return false;
     if (badLines.keepsGoing && badLines.countOnce(append)) remarks.add(HELD_BACK, append);
     return true;
   }
@@ -108,7 +108,7 @@ export class DumpWriter {
     const conflicts = chained.filter((append) => actualRevisionIn(fates.get(append)) !== undefined);
     const refusals = await mapInBatches(conflicts, STREAMS_AT_ONCE_MAX, async (append) => {
       const head = actualRevisionIn(fates.get(append))!;
-      if (head === 'none') return 'removed';
+      if (head === 'none' || append.expected === IMPOSSIBLE_REVISION) return 'removed';
       const refusal = await orderRefusal(store, append, head, callOptions);
       if (refusal === undefined) append.expected = head;
       return refusal;
@@ -123,16 +123,14 @@ export class DumpWriter {
   #advance(append: NumberedAppend, fate: Fate | undefined): void {
     if (!isChained(append)) return;
     const { customerId, lastRevision, record } = append;
-    const { remarks, onRemoved } = this.#parts;
     const isWritten = fate === 'written' || fate === 'revived';
     const earlierCountMin = this.#heads.has(customerId) ? 0 : (record.sorted!.counted?.earlierCountMin ?? 0);
-    if (isWritten && lastRevision! < earlierCountMin) remarks.add(BEGINS_LATE, append);
+    if (isWritten && lastRevision! < earlierCountMin) this.#parts.remarks.add(BEGINS_LATE, append);
     const head = this.#heads.get(customerId);
     const own = isWritten || fate === 'repeated' || fate === 'changed' ? lastRevision : undefined;
     // A record may repeat an earlier event of its stream.
     const isBehind = fate === 'filtered' || (typeof head === 'bigint' && own !== undefined && own < head);
-    const isRemoved = fate === 'removed' && onRemoved !== 'skip';
-    this.#heads.set(customerId, isRemoved ? 'removed' : isBehind ? head : own);
+    this.#heads.set(customerId, fate === 'removed' ? fate : isBehind ? head : own);
   }
 }
 

@@ -54,6 +54,7 @@ export class DumpReader {
   #streamsAreCustomers = true;
   /** Some stores count from 0 and others from 1. Only a revision 0 shows which. */
   #countsFromZero = false;
+  #isAlwaysOne = true;
   /** The column numbers the whole table, so a gap in a stream means nothing. */
   #isSerial = false;
   #quietMapper: RecordMapper | undefined;
@@ -68,7 +69,7 @@ export class DumpReader {
 
   /** Keeps a row for later. A row that has no place in the order is returned at once, as refused or left out. */
   add(row: Row): ReadItem[] {
-    if (row.mayBeCutOff && !this.#columns.isGuessed)
+    if (row.mayBeCutOff && !this.#columns.isVague)
       return [new RefusedLine(row.lineNumber, row.text, CUT_OFF, true)];
     const record = this.#mapper.usableRecordOf(row);
     if (record === undefined) return this.#mapper.itemsOf({ rows: [row], rowCount: 1 });
@@ -115,18 +116,20 @@ export class DumpReader {
   #positionOf(record: MappedRecord, row: Row): SourcePosition | undefined {
     const customerId = customerIdOf(record, this.#options.chosen, this.#mapper.storedIds.choose);
     if (customerId === '') return undefined;
-    const { revision: column, stream, isGuessed } = this.#columns;
+    const { revision: column, stream, isGuessed, isVague } = this.#columns;
     try {
       const revision = record.agreed(column, revisionIn);
       if (revision === undefined)
         throw new BadLine(`its column "${column}" is empty, which should have the event's revision`);
       if (revision === 0) this.#countsFromZero = true;
+      if (revision !== 1) this.#isAlwaysOne = false;
       const streamName = stream === undefined ? customerId : record.text(stream);
       if (streamName === customerId) return { stream: customerId, revision };
       this.#streamsAreCustomers = false;
       return { stream: `${customerId}\0${streamName}`, revision };
     } catch (thrown) {
-      if (!(thrown instanceof BadLine) || !isGuessed) throw thrown;
+      const isDoubtful = isVague || (isGuessed && this.#sorter.streamCount === 0);
+      if (!(thrown instanceof BadLine) || !isDoubtful) throw thrown;
       this.#counterexample ??= row;
       return undefined;
     }
@@ -152,6 +155,8 @@ export class DumpReader {
       if (isGuessed) this.#counterexample = other;
       else this.#remark(REVISION_SHARED, other);
     }
+    // A log may give each record the version 1 of its format.
+    if (this.#counterexample === undefined && isVague && this.#isAlwaysOne) return false;
     if (this.#counterexample === undefined) this.#options.notes.sortedBy = column;
     else this.#remark(revisionsUnusable(column), this.#counterexample);
     return this.#counterexample === undefined;
@@ -171,10 +176,11 @@ export class DumpReader {
     // An earlier row of the file may have been left out.
     const earlierCountMin =
       position.revision - (this.#countsFromZero && previousRevision === undefined ? 0 : 1);
+    const earlierCountMax = position.revision * this.#options.chosen.mapping.events.length;
     first.record.sorted = {
       place,
       streamNumber: position.streamNumber,
-      counted: this.#isSerial ? undefined : { revision: position.revision, earlierCountMin },
+      counted: this.#isSerial ? undefined : { earlierCountMin, earlierCountMax },
       isWholeStream: this.#streamsAreCustomers,
       laterAppends: () => this.#appendsOf(laterRows!()),
     };
