@@ -68,6 +68,8 @@ export interface IdentityAnswer {
   clusterId: string;
   /** The node is configured to found a cluster if no other node has. */
   isBootstrapping: boolean;
+  /** Its own `--join` does not name it. */
+  isUnnamed: boolean;
   /** The cluster has removed the node that asked. */
   askerIsRemoved: boolean;
   /** `host:port` where others gossip with the node. Empty: it does not gossip yet, or its version does not say. */
@@ -82,12 +84,13 @@ export function encodeIdentityAnswer(answer: IdentityAnswer): Uint8Array {
 }
 
 export function decodeIdentityAnswer(bytes: Uint8Array): IdentityAnswer {
-  const { nodeId, clusterId, isBootstrapping, askerIsRemoved, gossipAddress, model } =
+  const { nodeId, clusterId, isBootstrapping, isUnnamed, askerIsRemoved, gossipAddress, model } =
     messages.IdentityAnswer.decode(bytes);
   return {
     nodeId,
     clusterId,
     isBootstrapping,
+    isUnnamed,
     askerIsRemoved,
     gossipAddress,
     model: modelSummaryFromWire(model),

@@ -371,6 +371,9 @@ describe('a build over a truncated stream', () => {
     await start([net]);
     await expect(total('net')).rejects.toMatchObject(partial);
     expect(await statusOf('net')).toMatchObject({ isPartial: true, isChanged: false, stoppedBy: '' });
+    expect(node.admin.describeThisNode().builds!.views).toContainEqual(
+      expect.objectContaining({ name: 'net', hasStopped: true }),
+    );
     await start([sum('net', { retainedOnly: true })]);
     expect(await total('net')).toBe(10 * (await eventsOf(node.store, 'ada', USAGE)).length + 5);
     expect(await statusOf('net')).toBeUndefined();

@@ -24,6 +24,7 @@ export function anIdentity(nodeId: string, more: Partial<IdentityAnswer> = {}): 
     nodeId,
     clusterId: 'c',
     isBootstrapping: false,
+    isUnnamed: false,
     askerIsRemoved: false,
     gossipAddress: '',
     model: [],

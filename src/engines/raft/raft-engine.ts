@@ -333,6 +333,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   get isPartlyReady(): boolean {
     return (
       this.readiness.isPartlyReady &&
+      this.foundingWait.reason() === undefined &&
       this.health.messageOf('other_cluster') === undefined &&
       this.health.messageOf('old_copy') === undefined &&
       this.partitions.all().every(({ quarantine }) => quarantine === undefined)
@@ -380,7 +381,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
       await this.opening.begin();
       this.oldCopy.tick();
       for (const partition of partitions.all()) await partition.checkTruncations();
-      if (this.settings.bootstrap) await this.foundingWait.begin(this.settings.join, this.callGate);
+      if (this.settings.bootstrap)
+        await this.foundingWait.begin(this.settings.join, this.parts.resolve, this.callGate);
       // Only a node that is set up for a cluster pays for the wait.
       if (this.transport.isAuthenticated) await this.callGate.holdFirstCalls();
     } catch (thrown) {

@@ -173,7 +173,7 @@ describe('the order of a dump', () => {
     const formats = [
       (entries: object[]) => feedOf(entries.slice(0, 7), entries.slice(7)),
       linesOf,
-      Papa.unparse,
+      (entries: object[]) => `${Papa.unparse(entries)}\r\n`,
     ];
     const shuffled = fc.shuffledSubarray([...range(0, 36), 4, 30], { minLength: 38 });
     const law = fc.property(

@@ -1,6 +1,7 @@
 import { hostOf } from '../../../core/cluster/zones.js';
 import { isLoopback, splitHostPort } from '../../../lib/network/host-port.js';
 import { CLUSTER_GROUP, groupOf } from '../group-ids.js';
+import type { RaftParts } from '../raft-dependencies.js';
 import type { CurrentPlacement } from './current-placement.js';
 import type { KnownCluster } from './known-cluster.js';
 
@@ -23,18 +24,31 @@ export class FoundingWait {
     return 'the new cluster waits for its replicas on the other hosts of --join. Check their nodes';
   }
 
-  /** After a restart, the founder waits again only if its cluster is still on one host, and has no data. */
-  async begin(seeds: readonly string[], store: { isEmpty(): Promise<boolean> }): Promise<void> {
-    if (new Set(this.#cluster.record?.members.map(hostOf)).size > 1 || !(await store.isEmpty())) return;
-    const hosts = seeds.map((seed) => splitHostPort(seed)?.host ?? seed);
+  /** After a restart, the founder waits again only if its cluster still lacks a host, and has no data. */
+  async begin(
+    seeds: readonly string[],
+    resolve: RaftParts['resolve'],
+    store: { isEmpty(): Promise<boolean> },
+  ) {
+    const { record, nodeId } = this.#cluster;
+    if ((this.#cluster.member(nodeId)?.joinedAtIndex ?? 0) !== 0 || !(await store.isEmpty())) return;
+    // Two names may stand for one host.
+    const addresses = await Promise.all(seeds.map(async (seed) => (await resolve(seed)) ?? seed));
+    const hosts = addresses.map((address) => splitHostPort(address)?.host ?? address);
     this.#hostsToSpan = new Set(hosts.filter((host) => !isLoopback(host))).size;
+    if (record !== undefined && !this.#isShortOfHosts()) this.#hostsToSpan = 0;
+  }
+
+  #isShortOfHosts(): boolean {
+    const { members, replicationFactor } = this.#cluster.record!;
+    const hosts = new Set(members.flatMap((member) => hostOf(member) ?? []));
+    return hosts.size < Math.min(this.#hostsToSpan, replicationFactor);
   }
 
   poll(placement: CurrentPlacement): void {
     if (this.reason() === undefined) return;
-    const { record, table } = this.#cluster;
-    const hosts = new Set(record!.members.flatMap((member) => hostOf(member) ?? []));
-    this.lacksHosts = hosts.size < Math.min(this.#hostsToSpan, record!.replicationFactor);
+    const { table } = this.#cluster;
+    this.lacksHosts = this.#isShortOfHosts();
     if (this.lacksHosts) return;
     const hasVoters = (group: number) => {
       const voters = table.get(group)?.configuration.replicas.filter(({ role }) => role === 'voter');

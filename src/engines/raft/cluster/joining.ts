@@ -18,7 +18,7 @@ export interface JoiningOptions {
   parts: Pick<RaftParts, 'clock' | 'logger' | 'resolve' | 'advertised'>;
   settings: Pick<RaftSettings, 'join' | 'bootstrap'>;
   membership: Membership;
-  introductions: Pick<Introductions, 'profile' | 'ask'>;
+  introductions: Pick<Introductions, 'profile' | 'ask' | 'isUnnamed'>;
   proposals: Pick<ClusterProposals, 'proposeAt'>;
   raise: Pick<StoreRaise, 'checkNodesAt'>;
   enrollment: Enrollment;
@@ -31,7 +31,8 @@ const NOTICE_INTERVAL_MS = 10_000;
 
 /**
  * Finds a cluster for a node that has none, by asking the nodes that gossip lists as members. With `--bootstrap`, if
- * all named nodes are present and none has a cluster, the one with the lowest id founds it.
+ * all named nodes are present and none has a cluster, the one with the lowest id founds it. A node that `--join` does
+ * not name comes after those, because two such nodes may not know of each other yet.
  */
 export class Joining {
   private readonly options: JoiningOptions;
@@ -93,7 +94,7 @@ export class Joining {
   }
 
   private async foundIfFirst(members: readonly GossipMember[]): Promise<boolean> {
-    const { parts, membership, enrollment } = this.options;
+    const { parts, membership, introductions, enrollment } = this.options;
     const { resolved, unresolved } = await this.seeds();
     const ownAddress = await parts.resolve(parts.advertised(membership.address));
     const present = new Set([ownAddress, ...members.map(({ gossipAddress }) => gossipAddress)]);
@@ -102,6 +103,7 @@ export class Joining {
       this.notice(`waiting for ${missing.join(', ')} to create the cluster`);
       return false;
     }
+    introductions.isUnnamed = ownAddress !== undefined && !resolved.includes(ownAddress);
     if (!(await this.allLeaveItToThisNode(members))) return false;
     await enrollment.found();
     parts.logger.info({}, 'founded a new cluster');
@@ -109,17 +111,19 @@ export class Joining {
   }
 
   /**
-   * Whether this node should found the cluster: no other node has one, and none with a lower id may found one. It asks
+   * Whether this node should found the cluster: no other node has one, and none that comes first may found one. It asks
    * the nodes directly, because gossip can be stale and does not say which nodes may found.
    */
   private async allLeaveItToThisNode(members: readonly GossipMember[]): Promise<boolean> {
     const { introductions } = this.options;
     for (const { nodeId, peerAddress } of members) {
       try {
-        const { clusterId, isBootstrapping } = await introductions.ask({ address: peerAddress });
+        const { clusterId, isBootstrapping, isUnnamed } = await introductions.ask({ address: peerAddress });
         // That node has a cluster. This node joins it as soon as gossip reports it.
         if (clusterId !== '') return false;
-        if (isBootstrapping && nodeId < introductions.profile.nodeId) {
+        const isFirst =
+          isUnnamed === introductions.isUnnamed ? nodeId < introductions.profile.nodeId : !isUnnamed;
+        if (isBootstrapping && isFirst) {
           this.notice(`node ${shortId(nodeId)} founds the cluster`);
           return false;
         }

@@ -30,6 +30,8 @@ export class Introductions {
   addresses: ServiceAddresses = { client: '', control: '' };
   /** Empty until the node gossips. */
   gossipAddress = '';
+  /** Set once the node knows that its `--join` does not name it. */
+  isUnnamed = false;
 
   constructor(options: IntroductionsOptions) {
     this.options = options;
@@ -60,6 +62,7 @@ export class Introductions {
     return {
       ...cluster.identity,
       isBootstrapping: settings.bootstrap,
+      isUnnamed: this.isUnnamed,
       askerIsRemoved: cluster.hasRemoved(askerNodeId),
       gossipAddress: this.gossipAddress,
       model,

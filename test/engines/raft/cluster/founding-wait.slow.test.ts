@@ -33,9 +33,14 @@ it('takes no write through any node until every group has voters on three hosts'
     for (const customerId of ['ada', 'bob', 'cy', 'di'])
       await expect(append(member, customerId)).rejects.toThrow(WAITS);
   expect(founder.node.readiness.reasons).toContainEqual(expect.stringContaining(WAITS));
+  expect(founder.node.engine.isPartlyReady).toBe(false);
   expect([0, 1, 2, 3].flatMap((partition) => cluster.holdersOf(partition))).toEqual(
     Array(4).fill(founder.id),
   );
+
+  await cluster.stop(founder);
+  await cluster.restart(founder, undefined, 'a:7402');
+  await expect(append(founder)).rejects.toThrow(WAITS);
 
   const joined = cluster.add({}, 'c:7402');
   await cluster.patiently(() => append(founder));

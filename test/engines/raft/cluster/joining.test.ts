@@ -17,6 +17,7 @@ interface Other {
   /** What it says itself. Default: as gossip says. */
   ownClusterId?: string;
   isBootstrapping?: boolean;
+  isUnnamed?: boolean;
   health?: GossipMember['health'];
   isMute?: boolean;
 }
@@ -50,14 +51,16 @@ class Joiner {
       raise: { checkNodesAt: async () => undefined },
       introductions: {
         profile: member('m'),
+        isUnnamed: false,
         ask: async (target) => {
           const {
             nodeId,
             clusterId = '',
             ownClusterId = clusterId,
             isBootstrapping = true,
+            isUnnamed = false,
           } = this.at(target);
-          return anIdentity(nodeId, { clusterId: ownClusterId, isBootstrapping });
+          return anIdentity(nodeId, { clusterId: ownClusterId, isBootstrapping, isUnnamed });
         },
       },
       enrollment: {
@@ -138,6 +141,21 @@ describe('a node that may found', () => {
     const joiner = new Joiner([OWN_ADDRESS, gossipAddressOf('p')]);
     joiner.others = [{ nodeId: 'b', isBootstrapping: false }, { nodeId: 'p' }];
     expect(await joiner.wait()).toBe('founded');
+  });
+
+  it.each([
+    ['leaves it to a named node with a higher id, if it is not named itself', false, { nodeId: 'p' }, 'none'],
+    [
+      'does not wait for a node with a lower id that is not named',
+      true,
+      { nodeId: 'b', isUnnamed: true },
+      'founded',
+    ],
+    ['does by its id if each node names only the others', false, { nodeId: 'p', isUnnamed: true }, 'founded'],
+  ])('%s', async (_, isNamed, other, outcome) => {
+    const joiner = new Joiner([isNamed ? OWN_ADDRESS : gossipAddressOf(other.nodeId)]);
+    joiner.others = [other];
+    expect(await joiner.wait()).toBe(outcome);
   });
 
   it('believes a node more than what gossip still says of it', async () => {
