@@ -27,7 +27,7 @@ function outcomeBefore({ lineNumber, error, record }: BadLineReport, totals: Imp
 }
 
 export function unplacedRowError({ lineNumber, error }: BadLineReport, fileName: string): RingfoldError {
-  const message = `${fileName} line ${lineNumber}: ${error.message}\nNothing was imported, because the line may belong anywhere in any stream. Correct it, and import the whole dump again.`;
+  const message = `${fileName} line ${lineNumber}: ${error.message}\nNothing was imported, because the line may belong anywhere in any stream. Import the whole dump again when that is settled.`;
   return new RingfoldError('INVALID_ARGUMENT', message, { details: { file: fileName, line: lineNumber } });
 }
 
