@@ -248,7 +248,6 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     retry: 'safe',
     codec: restoreBackupCodec,
     route: 'any_node',
-    readsPartitions: true,
     right: (caller) => caller.needOperate(),
     rightToSend: (caller) => caller.needOperate(),
     // After a restore installs the backup's accounts, the command's token is invalid. Admit its retries: a step of a
