@@ -172,8 +172,8 @@ describe('a removal after a split', () => {
     const { cluster } = club;
     await cluster.start('a', 'b', 'c');
     await club.issue([GONE, KEPT]);
-    const [leader] = await nodesByRole(cluster);
-    const sweep = failSweep(leader);
+    // The split may give the first partition another leader.
+    const sweeps = (await nodesByRole(cluster)).map(failSweep);
     await club.split();
     await cluster.settle();
     await club.remove();
@@ -182,7 +182,7 @@ describe('a removal after a split', () => {
     expect(cluster.nodes.map((node) => tracesOf(GONE, node).includes('posting'))).toEqual([true, true, true]);
     expect(Math.min(...agesMs())).toBeGreaterThan(WITHIN_MS);
 
-    sweep.end();
+    for (const sweep of sweeps) sweep.end();
     await club.expectErasure();
     expect(agesMs()).toEqual([0, 0, 0]);
     expect(await club.find(KEPT)).toEqual([KEPT]);
