@@ -18,3 +18,7 @@ export interface Sickness {
   /** What is wrong and what to do, such as `its disk has stalled. Check the disk`. It does not name the node. */
   readonly message: string;
 }
+
+/** Why the founder of a cluster is not ready. It is no sickness, because the founder must keep its leaderships. */
+export const FOUNDING_WAIT =
+  'the new cluster waits for its replicas on the other hosts of --join. Check their nodes';

@@ -135,6 +135,8 @@ export interface Ownership {
 /** Keeps callers' writes and reads from a node that must not serve yet. */
 export interface CallGate {
   readonly isOpen: boolean;
+  /** Whether a new cluster still lacks its other hosts. Only this closes the gate to a restore. */
+  readonly isFounding?: boolean;
   /** Waits until a call may go on. Calls pass in their order. @throws UNAVAILABLE */
   pass(): Promise<void>;
 }

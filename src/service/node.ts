@@ -380,7 +380,13 @@ export class RingfoldNode<Features extends NodeFeatures = NodeFeatures> {
 
     // ---- the operator's calls
 
-    const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
+    const routing = new RestoreRouting({
+      callGate: engine.callGate,
+      directory: local,
+      peers,
+      routes,
+      ownerWatch,
+    });
     this.restores = new NodeRestores({
       ...parts,
       engine,

@@ -1,4 +1,5 @@
 import { shortId } from '../../core/short-id.js';
+import { FOUNDING_WAIT } from '../../core/sickness.js';
 import { printable } from '../../lib/text/printable.js';
 import { type ClusterStatus, unsteadyIdsOf } from './cluster-status.js';
 import type { Finding } from './finding.js';
@@ -21,6 +22,13 @@ export function healthFindings(status: ClusterStatus): Finding[] {
         nodeIds: [nodeId],
       }),
     );
+    if (node?.unreadyReasons?.includes(FOUNDING_WAIT))
+      findings.push({
+        severity: 'problem',
+        kind: 'too_few_nodes',
+        message: FOUNDING_WAIT,
+        nodeIds: [nodeId],
+      });
     if (!unsteadyIds.has(nodeId)) return findings;
     const message = `node ${shortId(nodeId)} comes and goes, so other nodes keep its partitions for now. See its log`;
     return [...findings, { severity: 'warning', kind: 'member_unsteady', message, nodeIds: [nodeId] }];

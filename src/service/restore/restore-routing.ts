@@ -8,7 +8,7 @@ import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { nodeIsJoining } from '../../ports/call-checks.js';
-import type { Peers } from '../../ports/engine.js';
+import type { CallGate, Peers } from '../../ports/engine.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import type { OwnerWatch } from '../routing/owner-watch.js';
@@ -16,6 +16,7 @@ import { contextOfPeer } from '../routing/peer-context.js';
 import type { Routes } from '../routing/routes.js';
 
 export interface RestoreRoutingOptions {
+  callGate: CallGate | undefined;
   directory: PartitionDirectory;
   peers: Peers;
   routes: Routes;
@@ -71,8 +72,9 @@ export class RestoreRouting {
   }
 
   private async here(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
-    const { directory } = this.options;
+    const { directory, callGate } = this.options;
     if (directory.map.isEmpty) throw nodeIsJoining();
+    if (callGate?.isFounding) await callGate.pass();
     const partition = directory.partition(directory.map.numberOf(step.hash));
     const sizeBytes =
       step.kind === 'rows' ? step.rows.length : step.kind === 'keepers' ? step.content.length : 0;

@@ -1,4 +1,5 @@
 import { hostOf } from '../../../core/cluster/zones.js';
+import { FOUNDING_WAIT } from '../../../core/sickness.js';
 import { isLoopback, splitHostPort } from '../../../lib/network/host-port.js';
 import { CLUSTER_GROUP, groupOf } from '../group-ids.js';
 import type { RaftParts } from '../raft-dependencies.js';
@@ -21,7 +22,7 @@ export class FoundingWait {
 
   reason(): string | undefined {
     if (this.#hostsToSpan < 2 || this.#cluster.member(this.#cluster.nodeId)?.joinedAtIndex !== 0) return;
-    return 'the new cluster waits for its replicas on the other hosts of --join. Check their nodes';
+    return FOUNDING_WAIT;
   }
 
   /** After a restart, the founder waits again only if its cluster still lacks a host, and has no data. */

@@ -46,7 +46,11 @@ export class OtherClusterGuard implements CallGate {
   }
 
   get isOpen(): boolean {
-    return this.#hold === undefined && this.#blockedBy === undefined && !this.#options.founding.reason();
+    return this.#hold === undefined && this.#blockedBy === undefined && !this.isFounding;
+  }
+
+  get isFounding(): boolean {
+    return this.#options.founding.reason() !== undefined;
   }
 
   async pass(): Promise<void> {

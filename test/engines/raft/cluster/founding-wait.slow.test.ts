@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { askMembers } from '../../../../src/cli/status/cluster-status.js';
+import { findingsOf } from '../../../../src/cli/status/findings.js';
 import { hostOf } from '../../../../src/core/cluster/zones.js';
 import { sleep } from '../../../../src/ports/clock.js';
 import { MemoryCluster, type MemoryNode } from '../../../support/memory-cluster.js';
@@ -33,6 +35,15 @@ it('takes no write through any node until every group has voters on three hosts'
     for (const customerId of ['ada', 'bob', 'cy', 'di'])
       await expect(append(member, customerId)).rejects.toThrow(WAITS);
   expect(founder.node.readiness.reasons).toContainEqual(expect.stringContaining(WAITS));
+  const check = { kind: 'check', restoreId: 'restore', cutVersions: [] } as const;
+  for (const { node } of cluster.nodes)
+    await expect(node.store.restoreBackup(check, anyCall)).rejects.toThrow(WAITS);
+  const { admin } = founder.node;
+  const view = await admin.describeCluster();
+  const members = await askMembers(view.members, ({ nodeId }) => admin.describeNode(anyCall, nodeId));
+  expect(findingsOf({ ...view, members })).toContainEqual(
+    expect.objectContaining({ severity: 'problem', message: expect.stringContaining(WAITS) }),
+  );
   expect(founder.node.engine.isPartlyReady).toBe(false);
   expect([0, 1, 2, 3].flatMap((partition) => cluster.holdersOf(partition))).toEqual(
     Array(4).fill(founder.id),
