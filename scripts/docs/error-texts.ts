@@ -125,7 +125,7 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   RESOURCE_EXHAUSTED: {
     region: 'temporary',
     meaning:
-      'A queue is full, or the node has run out of [memory for requests](limits.md#running-a-node-under-load).',
+      'A queue is full, or the node has run out of [memory for requests](limits.md#running-a-node-under-load). Nothing was done.',
     remedy: 'If it persists, send less, read answers sooner, or add nodes.',
   },
   UNAVAILABLE: {
@@ -142,18 +142,18 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   STORAGE_FULL: {
     region: 'temporary',
     meaning:
-      'The disk of the node or of PostgreSQL is full, or the node cannot open more files. Reads still work. A command that writes files also reports its own full disk this way.',
+      'The disk of the node or of PostgreSQL is full, or the node cannot open more files. Reads still work. The [outcome of a write may be unknown](#unknown-outcomes). A command that writes files also reports its own full disk this way.',
     remedy: 'Free some space, or raise the limit on open files. The node recovers by itself.',
   },
   DEADLINE_EXCEEDED: {
     region: 'temporary',
-    meaning: 'No answer arrived in time. The [outcome is unknown](#unknown-outcomes).',
+    meaning: 'No answer arrived in time. The [outcome of a write may be unknown](#unknown-outcomes).',
     remedy: 'Allow more time with `deadlineMs` or `--deadline`.',
   },
   CANCELLED: {
     region: 'temporary',
     meaning: 'Your `signal` was aborted. Its reason is in `cause`.',
-    remedy: 'If you cancelled a write, its [outcome is unknown](#unknown-outcomes).',
+    remedy: 'If you cancelled a write, its [outcome may be unknown](#unknown-outcomes).',
   },
   STORAGE_DAMAGED: {
     region: 'storage',

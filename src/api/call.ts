@@ -124,6 +124,8 @@ interface Rules<Request, Response, Result> {
    * The other kinds only read, and are always retried. With `with_append_id`, the node refuses a retry without an id.
    */
   readonly retry?: 'safe' | 'with_append_id' | undefined;
+  /** The `command` may write several times, so the refusal of one write does not prove that nothing was done. */
+  readonly hasSteps?: boolean;
   /**
    * The first need that the cluster does not meet refuses the call, after the check of its right and before it is routed.
    * A stream cannot have needs. Code that is also reached without a dispatcher, as `RunningNode.admin` is, checks for itself.

@@ -130,6 +130,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
 
   redact: call({
     kind: 'command',
+    hasSteps: true,
     codec: callCodec<RedactRequest, RedactResult>(
       plain(v1.RedactRequest, STREAM_RULES),
       plain(v1.RedactResponse, { otherIds: ABSENT_IF_EMPTY }),

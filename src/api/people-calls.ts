@@ -77,6 +77,7 @@ const filterLink: Filter<LinkRequest, Promise<LinkResult>> = (link, access) => a
 export const PEOPLE_CALLS = {
   identify: call({
     kind: 'command',
+    hasSteps: true,
     retry: 'safe',
     codec: identifyCodec,
     route: 'any_node',
@@ -94,13 +95,14 @@ export const PEOPLE_CALLS = {
 
   link: call({
     kind: 'command',
+    hasSteps: true,
     codec: linkCodec,
     route: 'any_node',
     right: needToLink,
     filter: filterLink,
   }),
 
-  unlink: call({ kind: 'command', codec: linkCodec, route: 'any_node', right: needToLink }),
+  unlink: call({ kind: 'command', hasSteps: true, codec: linkCodec, route: 'any_node', right: needToLink }),
 
   getPerson: call({
     kind: 'lookup',
@@ -140,6 +142,7 @@ export const PEOPLE_CALLS = {
 
   changeIdentifier: call({
     kind: 'command',
+    hasSteps: true,
     codec: callCodec(IDENTIFIER_CHANGE, plain(v1.ChangeIdentifierResponse)),
     route: 'any_node',
     right(caller, { identifier }) {
@@ -164,6 +167,7 @@ export const PEOPLE_CALLS = {
 
   removePerson: call({
     kind: 'command',
+    hasSteps: true,
     codec: callCodec<RemovePersonRequest, RemovePersonResult>(
       plain(v1.RemovePersonRequest, { customerId: checkedCustomerId }),
       plain(v1.RemovePersonResponse, {

@@ -50,6 +50,7 @@ const maskOrders: Filter<OrdersRequest, Promise<OrdersPage>> = (listOrders) => a
 export const REPORT_CALLS = {
   report: call({
     kind: 'command',
+    hasSteps: true,
     retry: 'safe',
     codec: reportCodec,
     route: 'any_node',

@@ -205,8 +205,7 @@ export interface Client extends CustomerQueries, PeopleCalls, ReportCalls, Segme
   /**
    * Removes a customer or one of its streams permanently. The client retries only if the removal was certainly not
    * done: the node had no room for it, or was never reached. Repeating a completed removal would also remove later
-   * appends. So if it fails with UNAVAILABLE, STORAGE_FULL, DEADLINE_EXCEEDED or the like, and the message says that
-   * the outcome is unknown, check with `get` before you repeat it.
+   * appends. So if its error has `details.outcome` 'unknown', check with `get` before you repeat it.
    */
   remove(customerId: string, options?: RemoveOptions): Promise<RemoveResult>;
   /**

@@ -1,5 +1,7 @@
 /** The refusals of `PartitionLog` that are the same on every engine. */
+
 import { RingfoldError } from '../core/errors.js';
+import { NOT_DONE } from '../core/write-outcome.js';
 import { isCancelled } from '../ports/call-checks.js';
 import { type ProposeOptions, RETRY_WHEN_FULL_MS } from '../ports/partition-log.js';
 
@@ -12,6 +14,7 @@ export function whyNotToExecute(options: ProposeOptions, nowMs: number): Ringfol
   return new RingfoldError(
     'DEADLINE_EXCEEDED',
     'the deadline passed before the request was started; nothing was done',
+    { details: NOT_DONE },
   );
 }
 

@@ -1,5 +1,6 @@
 import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import { NOT_DONE } from '../core/write-outcome.js';
 import type { Clock } from './clock.js';
 
 type Cancellable = Pick<CallContext, 'signal' | 'isCancelled'>;
@@ -33,5 +34,7 @@ export function nodeIsStopping(): RingfoldError {
 }
 
 export function nodeIsJoining(): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+  return new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining', {
+    details: NOT_DONE,
+  });
 }

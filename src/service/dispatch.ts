@@ -11,6 +11,7 @@ import {
 import { CALLS, type CallName, type Calls, type Composite } from '../api/calls.js';
 import type { Gate } from '../core/access/authentication-gate.js';
 import type { Model } from '../core/model/model.js';
+import { failedStepError } from '../core/write-outcome.js';
 import { ReturnedReply, relay } from '../lib/async/reply.js';
 import type { ClusterTime } from '../ports/cluster-time.js';
 import type { CallGate, Catalog } from '../ports/engine.js';
@@ -67,7 +68,7 @@ export class Dispatcher {
     const { access, meters, appendMeters, catalog, clock, admission, router, fallback } = steps;
     const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
       const local = this.#localSubmitOf(handlers[name] as Handler | Submitter | Composite);
-      const routed = router?.route(call, local, fallback) ?? local;
+      const routed = inSteps(call, router?.route(call, local, fallback) ?? local);
       const supported = withNeeds(call, catalog, afterStart(call, clock, admission, routed));
       const counted =
         ((name === 'append' || name === 'write') && appendMeters?.meter(supported)) || supported;
@@ -150,6 +151,15 @@ function afterStart(
     else clock.afterStart(() => later(request, context, reply));
   };
   return checked;
+}
+
+function inSteps({ hasSteps }: AnyCall, next: Submit): Submit {
+  if (!hasSteps) return next;
+  return (request, context, reply) =>
+    next(request, context, {
+      resolve: (response) => reply.resolve(response),
+      reject: (failure) => reply.reject(failedStepError(failure)),
+    });
 }
 
 function streamAfterAdmission(admission: CallGate | undefined, next: Handler): Handler {

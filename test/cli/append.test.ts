@@ -83,7 +83,7 @@ describe('ringfold append', () => {
     client.refuse = () => new RingfoldError('DEADLINE_EXCEEDED', 'no answer in time');
     const result = await run(['append', 'alice', 'tagged', '--append-id', APPEND_ID], { client });
     expect(result.exitCode).toBe(5);
-    expect(result.stderr).toContain(`Repeat it with --append-id ${APPEND_ID}: it is appended only once.`);
+    expect(result.stderr).toContain(`Repeat it with --append-id ${APPEND_ID}: it is applied only once.`);
   });
 
   it('reads data from stdin, and from a file', async () => {

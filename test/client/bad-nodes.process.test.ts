@@ -46,7 +46,7 @@ describe.each(['tcp', 'unread', 'read'] as const)('a node that accepts and never
       await using client = connect({ addresses, deadlineMs: 20_000 });
       await call(client).catch((error) => {
         // It may have been done, and is not repeated.
-        if (name !== 'remove' || !/whether the removal was done is unknown/.test(error.message)) throw error;
+        if (name !== 'remove' || !/The outcome is unknown/.test(error.message)) throw error;
       });
     });
     await Promise.all(calls);

@@ -6,11 +6,7 @@ import { appendsToSendAgain } from '../../src/client/calls/append-many.js';
 import { requestAfter } from '../../src/client/calls/read-events.js';
 import { StepCheckpoints } from '../../src/client/calls/subscription-items.js';
 import { batchesOf } from '../../src/client/transport/batches.js';
-import {
-  atAnnouncedAddress,
-  errorFromStatus,
-  provesNotExecuted,
-} from '../../src/client/transport/error-mapping.js';
+import { atAnnouncedAddress, errorFromStatus } from '../../src/client/transport/error-mapping.js';
 import { retryDelayMs } from '../../src/client/transport/retry.js';
 import { decodeCheckpoint, encodeCheckpoint } from '../../src/codec/checkpoint.js';
 import { batchOfEncoded } from '../../src/codec/wire/batch.js';
@@ -18,6 +14,7 @@ import { encodeError } from '../../src/codec/wire/error-detail.js';
 import type { AppendResult, ReadRequest, SubscriptionStep } from '../../src/core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
+import { mayHaveRun } from '../../src/core/write-outcome.js';
 
 describe('the delay before a retry', () => {
   it('doubles up to a second, with half of it left to chance', () => {
@@ -175,7 +172,7 @@ describe('what the transport says', () => {
     const error = errorFromStatus(failure, 'a:1');
     expect(error.message).toContain(words);
     expect(error.message).not.toContain('TLS');
-    expect(provesNotExecuted(error)).toBe(true);
+    expect(mayHaveRun(error)).toBe(false);
   });
 });
 
@@ -189,13 +186,13 @@ describe('the proof that a request was not executed', () => {
   };
 
   it('is that the node had no room for it, or that there was never a connection', () => {
-    expect(provesNotExecuted(fromNode(new RingfoldError('RESOURCE_EXHAUSTED', 'full')))).toBe(true);
-    expect(provesNotExecuted(fromNode(new RingfoldError('NOT_OWNER', 'ask n-2')))).toBe(true);
+    expect(mayHaveRun(fromNode(new RingfoldError('RESOURCE_EXHAUSTED', 'full')))).toBe(false);
+    expect(mayHaveRun(fromNode(new RingfoldError('NOT_OWNER', 'ask n-2')))).toBe(false);
     for (const details of [
       'No connection established. Last error: Error: connect ECONNREFUSED 127.0.0.1:1. Resolution note: ',
       'Name resolution failed for target dns:nowhere:1',
     ]) {
-      expect(provesNotExecuted(fromTransport(status.UNAVAILABLE, details))).toBe(true);
+      expect(mayHaveRun(fromTransport(status.UNAVAILABLE, details))).toBe(false);
     }
   });
 
@@ -211,7 +208,7 @@ describe('the proof that a request was not executed', () => {
       fromNode(new RingfoldError('QUOTA_USED_UP' as ErrorCode, 'of this month')),
       new RingfoldError('CANCELLED', ''),
     ]) {
-      expect(provesNotExecuted(error)).toBe(false);
+      expect(mayHaveRun(error)).toBe(true);
     }
   });
 });

@@ -4,15 +4,19 @@ import { join } from 'node:path';
 import { status } from '@grpc/grpc-js';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { connect, customer, defineProjection } from '../../src/client/index.js';
+import { RingfoldError } from '../../src/core/errors.js';
 import { PREVIOUS_LEVEL } from '../../src/core/feature-levels.js';
+import { NOT_DONE } from '../../src/core/write-outcome.js';
 import { meter } from '../contract/meter-node.js';
 import { backUp } from '../support/back-up-and-restore.js';
 import { nodeWithFailedSegment } from '../support/failed-segment.js';
+import { grpcPairs } from '../support/grpc-pair.js';
 import { grpcTap } from '../support/grpc-tap.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { onNodeOpened } from '../support/opened-nodes.js';
 import { FAR_HOST, simulateOtherMachine } from '../support/other-machine.js';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
+import { type Step, scriptWrites } from '../support/scripted-writes.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { login } from '../support/unique-index.js';
 import { FROM_SOURCE, lacks, NEWEST_PYTHON, node, PACKAGE, PYTHON, run, runTests } from './python.js';
@@ -63,6 +67,7 @@ describe.skipIf(cannotInstall)('the installed wheel', () => {
   });
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
+  const pairs = grpcPairs();
   const passes = (name: string, variables?: Record<string, string>) => runTests(python, name, variables);
 
   it('refuses a cluster below the previous level', async () => {
@@ -76,6 +81,24 @@ describe.skipIf(cannotInstall)('the installed wheel', () => {
 
   it('raises KEY_TAKEN', async () => {
     await passes('taken_keys', { NODE_ADDRESS: (await node({ aggregates: [login] })).address });
+  });
+
+  it('says when the outcome of a write is unknown', async () => {
+    const { store, server } = await pairs.open();
+    const moved = new RingfoldError('NOT_OWNER', 'not here', { retryAfterMs: 60_000 });
+    const details = { expected: '2', actualRevision: 3 };
+    const steps: Record<string, Step[]> = {
+      'lost-then-moved': ['lose the answer', moved],
+      'lost-then-refused': ['lose the answer', new RingfoldError('RULE_REFUSED', 'no; nothing was stored')],
+      'lost-then-overtaken': [
+        new RingfoldError('UNAVAILABLE', 'lost'),
+        new RingfoldError('REVISION_CONFLICT', 'no', { details }),
+      ],
+      'moved-then-silent': [new RingfoldError('NOT_OWNER', 'not here'), 'hang'],
+      'electing-then-moved': [new RingfoldError('UNAVAILABLE', 'electing', { details: NOT_DONE }), moved],
+    };
+    scriptWrites(store, (customerId) => steps[customerId]!.shift());
+    await passes('outcomes', { NODE_ADDRESS: server.address });
   });
 
   it('names stale segments', async () => {

@@ -32,7 +32,7 @@ const CALLS_BETWEEN = times(50, 3000);
 /** Beside the rollback of one node. */
 const WHOLE_ROLLBACKS = times(0, 3);
 /** A removal has no id to be known by, so no client repeats it when its node stops before the answer. */
-const UNREPEATABLE = /^remove .* whether the removal was done is unknown/;
+const UNREPEATABLE = /^remove .* (?:whether the removal was done|The outcome) is unknown/;
 const INDEXES = ['mrr', 'invoiced', 'email', 'order', 'payment'];
 const TIMEOUT_MS = times(600_000, 1_800_000);
 

@@ -22,6 +22,7 @@ import type { Mutant, RevertedFix } from './mutant.js';
 import { ORDERED_NODE } from './ordered-node.js';
 import { CONSUMER_BUGS } from './planted/consumers.js';
 import { LEASE_BUGS } from './planted/leases.js';
+import { OUTCOME_BUGS } from './planted/outcomes.js';
 import { PEOPLE_BUGS } from './planted/people.js';
 import type { PlantedBug } from './planted/planted-bug.js';
 import { POSTGRES_BUGS } from './planted/postgres.js';
@@ -46,6 +47,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...STORAGE_BUGS,
   ...LOG_BUGS,
   ...READ_BUGS,
+  ...OUTCOME_BUGS,
   ...LEASE_BUGS,
   ...REMOVAL_BUGS,
   ...RETENTION_BUGS,

@@ -9,6 +9,8 @@ export interface ClientOptions {
   expectProbability: number;
   /** After a failed attempt it does something else, and comes back to the append much later. */
   shelveProbability: number;
+  /** After a failed attempt, it ends the call as a real client does at its deadline, and believes the error. */
+  giveUpProbability?: number;
   /** It asks any node, as one behind a load balancer would, or one whose table is old. */
   strayProbability: number;
   /** It removes a stream. 0 where that cannot be done. */

@@ -1,7 +1,9 @@
 import { RingfoldError } from '../../src/core/errors.js';
+import { WriteAttempts } from '../../src/core/write-outcome.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/binary/bytes.js';
 import type { Prng } from '../../src/lib/numbers/prng.js';
 import { checkClientError } from './checkers/client-errors.js';
+import { deniesWrite } from './checkers/denials-true.js';
 import { Violation } from './checkers/violation.js';
 import type { ClientOptions } from './client-options.js';
 import { ClientPort, type ClientRequest } from './client-port.js';
@@ -17,6 +19,8 @@ import { SimSession } from './sim-session.js';
 interface Retained {
   append: SimAppend;
   record: AppendRecord;
+  /** Present until the client has ended the append's first call. */
+  attempts: WriteAttempts | undefined;
 }
 
 /** Removals have a source of their own: where there are none all else is as if there could not be any. */
@@ -37,7 +41,7 @@ const DOUBLED_WHEN_CALM_MAX = 4;
 
 /**
  * A client: one request at a time, each append retried with its id against any node until it is known what became of
- * it. It gives up nothing.
+ * it. It gives an append up only if the error says that nothing was done.
  */
 export class SimClient {
   readonly name: string;
@@ -134,6 +138,7 @@ export class SimClient {
     const record = this.history.append(this.name, key, appendId, expectedRevision);
     return {
       record,
+      attempts: new WriteAttempts(),
       append: { key, appendId, ...(expectedRevision === undefined ? {} : { expectedRevision }) },
     };
   }
@@ -180,7 +185,8 @@ export class SimClient {
   }
 
   /** False when it is not known whether it was done. */
-  private async send({ append, record }: Retained): Promise<boolean> {
+  private async send(retained: Retained): Promise<boolean> {
+    const { append, record } = retained;
     try {
       const { revision, sessionToken } = await this.call<SimAppended>({ append });
       this.appended(record, revision);
@@ -190,7 +196,7 @@ export class SimClient {
       const isConflict = thrown instanceof RingfoldError && thrown.code === 'REVISION_CONFLICT';
       if (!isConflict || append.expectedRevision === undefined) {
         this.checkError(thrown, `appends ${append.appendId} to ${append.key}`);
-        return false;
+        return this.givesUp(retained, thrown);
       }
       if (record.outcome === 'ok') {
         throw new Violation('appends-kept', `append ${append.appendId} was done, and then refused`);
@@ -200,6 +206,21 @@ export class SimClient {
       this.network.trace.tell(this.name, 'refused', `append ${append.appendId} to ${append.key}`);
       return true;
     }
+  }
+
+  private givesUp(retained: Retained, thrown: unknown): boolean {
+    const { attempts, record } = retained;
+    const { giveUpProbability } = this.options;
+    if (giveUpProbability === undefined || attempts === undefined || record.outcome === 'ok') return false;
+    attempts.failed(thrown);
+    if (!this.random.chance(giveUpProbability)) return false;
+    retained.attempts = undefined;
+    const error = attempts.finalError(thrown);
+    if (!deniesWrite(error)) return false;
+    record.denial = `${error.code}, ${error.message}`;
+    this.history.refused(record);
+    this.network.trace.tell(this.name, 'gave up', `append ${record.appendId} to ${record.key}`);
+    return true;
   }
 
   private appended(record: AppendRecord, revision: number): void {

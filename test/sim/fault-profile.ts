@@ -63,6 +63,7 @@ export interface FaultProfile {
   clientRemoveProbability: number;
   /** After each append, a client reads the stream on every node. A leader that was replaced would miss the append. */
   clientsReadBack?: boolean;
+  clientGiveUpProbability?: number;
   /** Operations that begin while faults go on, if a world needs more than the usual number. */
   operationsBegunMin?: number;
   /** Clients that subscribe. */

@@ -15,6 +15,8 @@ export interface AppendRecord {
    * refused: certainly not done and never will be.
    */
   outcome: 'pending' | 'ok' | 'refused';
+  /** The final error, if the client gave up and was told that nothing was done. */
+  denial?: string;
   revision: number | undefined;
 }
 

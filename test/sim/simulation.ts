@@ -6,6 +6,7 @@ import { SimAsker } from './asker.js';
 import { checkAppendsKept } from './checkers/appends-kept.js';
 import { Checkers } from './checkers/checkers.js';
 import { checkConsumed, checkTimerOrder } from './checkers/consumed.js';
+import { checkDenialsTrue } from './checkers/denials-true.js';
 import { checkFitsTogether, checkKeptRows, type KeptRows, keptRowsOf } from './checkers/kept-rows.js';
 import { DISTANT_MS } from './checkers/majority-time.js';
 import { checkQuestions } from './checkers/questions.js';
@@ -324,6 +325,7 @@ class Simulation {
         timeoutMs: clientTimeoutMs,
         strayProbability: clientStrayProbability,
         removeProbability: clientRemoveProbability,
+        giveUpProbability: this.profile.clientGiveUpProbability,
         readsBack: this.profile.clientsReadBack,
         keys: this.keys,
         lastKeys: this.keys.filter((_key, place) => place % clientCount === at),
@@ -551,6 +553,7 @@ class Simulation {
     const statuses = this.statuses();
     const kept = this.keptRows().filter(({ nodeId, group }) => groupsAt(nodeId, statuses).has(group));
     const final = await this.finalStreams(this.keys, statuses);
+    checkDenialsTrue(this.history, final);
     checkAppendsKept(this.history, final);
     checkReadsFresh(this.history, final);
     checkSubscriptions(this.history, final, (key) => this.options.subject.subscriptions!.partitionOf(key));

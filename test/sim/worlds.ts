@@ -68,6 +68,12 @@ export function leaderHunt(profile: FaultProfile): FaultProfile {
   };
 }
 
+/** Clients often end a call after a few attempts, and believe its error. No removal hides what was stored. */
+export function givingUp(profile: FaultProfile): FaultProfile {
+  const tuning = { ...profile.tuning, retainedEvents: 0 };
+  return { ...profile, tuning, clientGiveUpProbability: 0.4, clientRemoveProbability: 0 };
+}
+
 /** The configuration changes all the time, during network splits. */
 export function restlessConfiguration(profile: FaultProfile): FaultProfile {
   return {

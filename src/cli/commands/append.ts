@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { AppendResult, Expected, NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ACTIVITY, ACTIVITY_ADVICE } from '../../core/model/check-event.js';
+import { adviceToRepeat } from '../../core/write-outcome.js';
 import { counted, printable } from '../../lib/text/printable.js';
 import { parseAppendId, parseCount, parseExpected, parseTime } from '../../tools/input/arguments.js';
 import { readEventsFile } from '../../tools/input/events-file.js';
@@ -152,10 +153,9 @@ function withAdvice(thrown: unknown, appendId: string): unknown {
     const advice = `Name your own aggregate with \`--aggregate\`. To store any event, add \`--aggregate ${ACTIVITY}\`.\n`;
     return new RingfoldError(code, message.replace(ACTIVITY_ADVICE, advice), { details, cause });
   }
-  if (!thrown.retryable) return thrown;
-  // The outcome is unknown, so the user needs the id to retry safely.
-  const advice = `Repeat it with --append-id ${appendId}: it is appended only once.`;
-  return new RingfoldError(code, `${message}\n${advice}`, {
+  if (!thrown.retryable && details.appendId === undefined) return thrown;
+  const [reason] = message.split(`\n${adviceToRepeat('appendId', String(details.appendId)).text}`);
+  return new RingfoldError(code, `${reason}\n${adviceToRepeat('--append-id', appendId).text}`, {
     details: { ...details, appendId },
     retryAfterMs,
     cause: thrown,

@@ -10,6 +10,7 @@ import { type BatchItem, batchesOf, isTransientFailure, sendBatch } from '../tra
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { groupByOwner } from '../transport/group-by-owner.js';
+import { adviceFor } from '../transport/owner-calls.js';
 import type { AppendItem, AppendOutcome } from '../types.js';
 import { appendRequest } from './append-request.js';
 import { appendResult } from './results.js';
@@ -43,8 +44,9 @@ export async function appendMany(
   const fail = (at: number, error: RingfoldError) => {
     outcomes[at] = { ok: false, error };
   };
-  const settle = ({ at }: BatchItem, result: OrError<AppendResult>) => {
-    if (result instanceof RingfoldError) fail(at, result);
+  const settle = ({ at, attempts, encoded }: BatchItem, result: OrError<AppendResult>) => {
+    if (result instanceof RingfoldError)
+      fail(at, attempts?.finalError(result, () => adviceFor('append', encoded)) ?? result);
     else outcomes[at] = Object.assign(appendResult(result, items[at]?.appendId), SUCCEEDED);
   };
   const call = {

@@ -3,6 +3,7 @@ import { checkRequestSize } from '../../codec/wire/checks.js';
 import type { CustomerHistory, ExportChunk } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
+import { WriteAttempts } from '../../core/write-outcome.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
 import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from '../transport/call-bounds.js';
@@ -55,19 +56,25 @@ export async function restoreHistories(
   const { restore } = CUSTOMER_STORE_SERVICE;
   const outcomes = new Array<RestoreOutcome>(histories.length);
   let places = [...histories.keys()];
+  const attempts = new WriteAttempts();
   const attempt = async () => {
     const request = restore.requestSerialize(places.map((at) => histories[at]!));
     checkRequestSize(request, LIMITS.restoreBytesMax);
-    const results = await callAt(nodes, nodes.any(), restore, request, bounds);
+    const results = await callAt(nodes, nodes.any(), restore, request, bounds).catch((thrown) =>
+      Promise.reject(attempts.failed(thrown)),
+    );
     for (const [index, result] of results.entries()) outcomes[places[index]!] = result;
     places = places.filter((at) => failedTransiently(outcomes[at]!));
+    for (const at of places) attempts.failed(outcomes[at]);
     const failure = places.map((at) => outcomes[at]!).find(failedTransiently);
     if (failure !== undefined) throw failure;
   };
   const send = () => withRetries(nodes, bounds, attempt);
   await traced(restore, bounds, send, histories.length).catch((thrown: unknown) => {
     // Throw only if no attempt was answered. Otherwise each failed history reports its error in its own outcome.
-    if (places.length === 0 || !places.some((at) => outcomes[at] !== undefined)) throw thrown;
+    if (places.length === 0 || !places.some((at) => outcomes[at] !== undefined))
+      throw attempts.finalError(thrown);
+    for (const at of places) outcomes[at] = attempts.finalError(outcomes[at]);
   });
   return outcomes;
 }

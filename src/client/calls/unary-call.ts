@@ -1,3 +1,4 @@
+import type { CallKind } from '../../api/call.js';
 import type { Method } from '../../codec/method.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { callNode, type Destination } from '../transport/owner-calls.js';
@@ -16,7 +17,7 @@ interface CallSettings extends Destination {
  * @throws RingfoldError
  */
 export type UnaryCall = <Request, Response>(
-  row: Method<Request, unknown, Response>,
+  row: Method<Request, unknown, Response> & { readonly kind: CallKind },
   options: CallOptions,
   request: () => NoInfer<Request>,
   settings?: CallSettings,
@@ -26,6 +27,6 @@ export type UnaryCall = <Request, Response>(
 export function unaryCall(nodes: ClusterConnections, deadlineMs: number): UnaryCall {
   return async (row, options, request, { known = CALL_OPTIONS, ...destination } = {}) => {
     const checked = checkRequest(options, known, deadlineMs, () => row.requestSerialize(request()));
-    return await callNode(nodes, row, checked, destination);
+    return await callNode(nodes, row, checked, { ...destination, isWrite: row.kind === 'command' });
   };
 }

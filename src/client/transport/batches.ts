@@ -2,6 +2,7 @@ import type { OrError } from '../../codec/method.js';
 import { batchOfEncoded, sizeInBatchBytes } from '../../codec/wire/batch.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
+import { WriteAttempts } from '../../core/write-outcome.js';
 import { asBuffer } from '../../lib/binary/bytes.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections } from './cluster-connections.js';
@@ -18,6 +19,8 @@ export interface BatchItem {
   at: number;
   customerId: string;
   encoded: Uint8Array;
+  /** Present once an attempt has failed. */
+  attempts?: WriteAttempts;
 }
 
 /** Groups items in order, up to the size of a request. It reads the items lazily. */
@@ -80,7 +83,10 @@ async function sendOnce<Result>(call: BatchCall<Result>, items: readonly BatchIt
   const { connection, isPassedOn } = nodes.routeTo(customerId);
   // With a customer id, the call is cancelled when the owner changes. A forwarding node follows that change itself.
   const owned = isPassedOn ? undefined : customerId;
-  const results = await callAt(nodes, connection, method, request, bounds, owned);
+  const results = await callAt(nodes, connection, method, request, bounds, owned).catch((thrown: unknown) => {
+    for (const item of items) recordFailure(item, thrown);
+    throw thrown;
+  });
   checkResultCount(results.length, items.length);
   const again = call.toSendAgain(items, results);
   const left: BatchItem[] = [];
@@ -88,6 +94,7 @@ async function sendOnce<Result>(call: BatchCall<Result>, items: readonly BatchIt
   let reason: RingfoldError | undefined;
   for (const [index, item] of items.entries()) {
     const result = results[index] as OrError<Result>;
+    if (result instanceof RingfoldError) recordFailure(item, result);
     if (result instanceof RingfoldError && again.has(item)) {
       left.push(item);
       reason ??= result;
@@ -98,6 +105,11 @@ async function sendOnce<Result>(call: BatchCall<Result>, items: readonly BatchIt
   }
   if (reason !== undefined && left.length === items.length) throw reason;
   return { left, retryAfterMs };
+}
+
+function recordFailure(item: BatchItem, thrown: unknown): void {
+  item.attempts ??= new WriteAttempts();
+  item.attempts.failed(thrown);
 }
 
 /** Selects all items with transient failures. That suits lookups, whose order does not matter. */

@@ -33,9 +33,6 @@ export const CODE_BY_STATUS: Readonly<Record<status, ErrorCode>> = {
 const RESET = /^Received RST_STREAM/;
 const TOO_LARGE = /larger than max/;
 
-/** A node answers with these before it starts a request. */
-const PROOF_OF_REFUSAL: ReadonlySet<ErrorCode> = new Set(['RESOURCE_EXHAUSTED', 'NOT_OWNER']);
-
 const CLOSED_AT_ONCE = /Last error: Failed to connect/;
 const WHY_CLOSED =
   'may be stopped behind a proxy or a published port, be starting, or have too many connections';
@@ -107,21 +104,6 @@ function reasonOf({ code, details }: StatusObject, mapped: ErrorCode): string {
     return `this is not the ${port} port of a node, or the node runs an older version`;
   }
   return `${EXPLANATIONS[mapped] ?? 'the call failed'}: ${connectionFailure(details)}`;
-}
-
-/** Whether the error is the node's answer. All others come from the transport or from this side. */
-function isAnswer({ details }: RingfoldError): boolean {
-  return details.grpcStatus === undefined;
-}
-
-/**
- * Whether the request has certainly not been executed and never will be: the node had no room, named another owner, or
- * was never reached. RESOURCE_EXHAUSTED alone is no proof, because the transport also sends it in the middle of a call,
- * and a newer node might.
- */
-export function provesNotExecuted(error: RingfoldError): boolean {
-  if (error.details.neverSent === true) return true;
-  return isAnswer(error) && PROOF_OF_REFUSAL.has(error.code) && error.details.unknownCode === undefined;
 }
 
 function transportCode({ code, details }: StatusObject): ErrorCode {

@@ -1,12 +1,16 @@
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
+import { type Advice, adviceToRepeat } from '../../core/write-outcome.js';
 import type { Reply } from '../../lib/async/reply.js';
+import { asBuffer } from '../../lib/binary/bytes.js';
+import { uuidText } from '../../lib/uuid/uuid.js';
 import { traced } from '../tracing/call-trace.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';
 import type { CalledMethod, Connection } from './connection.js';
 import type { ExchangeRequest } from './exchange-stream.js';
-import { retryAfter, withRetries } from './retry.js';
+import { retryAfter, withRetries, withWriteRetries } from './retry.js';
 
 /** A request that has passed every check that is possible before sending. */
 export interface CheckedRequest {
@@ -80,13 +84,22 @@ class FirstAttempt<Kind extends ExchangeKind, Result> implements Reply<ExchangeR
     const { nodes, call, bounds, route } = this;
     const attempt = () => exchangeWithOwner(nodes, call.customerId, call.kind, call.request, bounds);
     // The promise lets the stream finish its work before the next attempt is sent.
-    const later = Promise.reject(error)
-      .catch((thrown) => askNamedOwner(thrown, nodes, call, bounds, route))
-      .catch((thrown) => retryAfter(thrown, nodes, bounds, attempt))
-      .then(this.publish);
+    const first = Promise.reject(error).catch((thrown) => askNamedOwner(thrown, nodes, call, bounds, route));
+    const later = WRITES.has(call.kind)
+      ? withWriteRetries(nodes, bounds, attempt, { first, advice: () => adviceFor(call.kind, call.request) })
+      : first.catch((thrown) => retryAfter(thrown, nodes, bounds, attempt));
     // Resolving with the promise lets an error's stack lead to the caller.
-    this.caller.resolve(later);
+    this.caller.resolve(later.then(this.publish));
   }
+}
+
+const WRITES: ReadonlySet<ExchangeKind> = new Set(['append', 'write', 'identify', 'report']);
+
+/** Reads the append id from the encoded request, so that a write which succeeds need not keep it. */
+export function adviceFor(kind: ExchangeKind, encoded: Uint8Array): Advice {
+  if (kind !== 'append' && kind !== 'write') return { text: 'It is safe to repeat.' };
+  const request = CUSTOMER_STORE_SERVICE[kind].requestDeserialize(asBuffer(encoded));
+  return request instanceof RingfoldError ? {} : adviceToRepeat('appendId', uuidText(request.appendId));
 }
 
 /**
@@ -134,6 +147,7 @@ export interface Destination {
   readonly routingKey?: string;
   /** Repeats an unanswered call as soon as another node becomes the owner. */
   readonly followsOwner?: boolean;
+  readonly isWrite?: boolean;
 }
 
 /** Calls a node outside the multiplexed stream, with retries. @throws RingfoldError */
@@ -141,13 +155,13 @@ export function callNode<Response>(
   nodes: ClusterConnections,
   method: CalledMethod<Response>,
   { request, bounds }: CheckedRequest,
-  { routingKey, followsOwner }: Destination = {},
+  { routingKey, followsOwner, isWrite }: Destination = {},
 ): Promise<Response> {
   const attempt = () => {
     const connection = routingKey === undefined ? nodes.any() : nodes.routeTo(routingKey).connection;
     return callAt(nodes, connection, method, request, bounds, followsOwner ? routingKey : undefined);
   };
-  return traced(method, bounds, () => withRetries(nodes, bounds, attempt));
+  return traced(method, bounds, () => (isWrite ? withWriteRetries : withRetries)(nodes, bounds, attempt));
 }
 
 /**

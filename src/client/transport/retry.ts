@@ -1,4 +1,5 @@
 import { type ErrorCode, originOf, RingfoldError, withOrigin } from '../../core/errors.js';
+import { type Advice, WriteAttempts } from '../../core/write-outcome.js';
 import { type CallBounds, remainingMs } from './call-bounds.js';
 import { withCallerStack } from './call-origin.js';
 import type { Pauses } from './calls-under-way.js';
@@ -32,6 +33,29 @@ export function withRetries<Result>(
 ): Promise<Result> {
   // Nearly all first attempts succeed, and then this costs almost nothing.
   return attempt().catch((thrown: unknown) => retryAfter(thrown, pauses, bounds, attempt, mayRepeat));
+}
+
+/** As `withRetries`, for a write. Once an attempt may have run, the error says that the outcome is unknown. */
+export function withWriteRetries<Result>(
+  pauses: Pauses,
+  bounds: CallBounds,
+  attempt: () => Promise<Result>,
+  { advice, mayRepeat, first = attempt() }: WriteRetries<Result> = {},
+): Promise<Result> {
+  const attempts = new WriteAttempts();
+  const recorded = () => attempt().catch((thrown: unknown) => Promise.reject(attempts.failed(thrown)));
+  return first
+    .catch((thrown: unknown) => retryAfter(attempts.failed(thrown), pauses, bounds, recorded, mayRepeat))
+    .catch((thrown: unknown) => {
+      throw withCallerStack(attempts.finalError(thrown, advice));
+    });
+}
+
+interface WriteRetries<Result> {
+  readonly advice?: () => Advice;
+  readonly mayRepeat?: (error: RingfoldError) => boolean;
+  /** The first attempt, if the caller has made it. */
+  readonly first?: Promise<Result>;
 }
 
 /** As `withRetries`, once the first attempt has failed. */

@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
+import { NOT_DONE } from '../../core/write-outcome.js';
 
 const MOVED_ON = 'hasMovedOn';
 
@@ -7,7 +8,7 @@ export function movedOn(): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
     "the customer's partition was split a moment ago, and the customer is in the new one; try again",
-    { details: { [MOVED_ON]: true } },
+    { details: { [MOVED_ON]: true, ...NOT_DONE } },
   );
 }
 

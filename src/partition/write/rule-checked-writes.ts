@@ -14,6 +14,7 @@ import { PROFILE_AGGREGATE } from '../../core/reserved-names.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
+import { NOT_DONE } from '../../core/write-outcome.js';
 import { latin1Text, NO_BYTES, parseJsonBytes } from '../../lib/binary/bytes.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { guardFailure } from '../erasure/check-removal-guard.js';
@@ -221,6 +222,7 @@ export class RuleCheckedWrites {
     throw new RingfoldError(
       'UNAVAILABLE',
       'the stream kept changing while it was checked; nothing was stored; try again',
+      { details: NOT_DONE },
     );
   }
 

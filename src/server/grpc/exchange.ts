@@ -373,7 +373,13 @@ class Exchange {
     if (this.isOver) return;
     this.#monitors.get('refused')?.endUntimed(thrown);
     this.sendFrame();
-    this.stream.emit('error', errorToStatus(failureOf(thrown, this.environment.logger)));
+    const error = failureOf(thrown, this.environment.logger);
+    // The error ends the calls in progress too, so it must not claim that they were refused.
+    const isRefusal = this.calls.size === 0 || error.code === 'INTERNAL';
+    this.stream.emit(
+      'error',
+      errorToStatus(isRefusal ? error : new RingfoldError('UNAVAILABLE', error.message)),
+    );
     this.finish();
   }
 

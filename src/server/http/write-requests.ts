@@ -4,8 +4,11 @@ import { checkEventCount } from '../../codec/wire/append.js';
 import { checkEventType } from '../../core/check-names.js';
 import type { AppendResult, ExpectedRevision, ProposedEvent } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
+import { adviceToRepeat, WriteAttempts } from '../../core/write-outcome.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { keyedUuid } from '../../lib/uuid/keyed-uuid.js';
+import { randomUuid } from '../../lib/uuid/random-uuid.js';
+import { timedUuid, uuidText } from '../../lib/uuid/uuid.js';
 import type { Call } from './operation.js';
 import { invalid } from './request-input.js';
 import type { NewEvent } from './schemas.js';
@@ -36,9 +39,24 @@ export function expectationOf(call: Call): ExpectedRevision {
   return { kind: 'exact', revision: Number(digits) };
 }
 
-export function appendIdOf(call: Call): Uint8Array {
+/** Runs a write. One without a key gets a new append id, so that its error can say how to repeat it safely. */
+export async function withAppendId<Result>(
+  call: Call,
+  write: (appendId: Uint8Array) => Promise<Result>,
+): Promise<Result> {
+  const appendId = appendIdOf(call);
+  try {
+    return await write(appendId);
+  } catch (thrown) {
+    const attempts = new WriteAttempts();
+    const advice = () => adviceToRepeat('the Idempotency-Key', uuidText(appendId));
+    throw attempts.finalError(attempts.failed(thrown), advice);
+  }
+}
+
+function appendIdOf(call: Call): Uint8Array {
   const key = call.header('idempotency-key');
-  if (key === undefined) return NO_BYTES;
+  if (key === undefined) return timedUuid(randomUuid(), Date.now());
   // Node.js reads each byte of a header as one character.
   const id = keyedUuid(Buffer.from(key, 'latin1'), LIMITS.appendKeyBytesMax);
   if (id === undefined) throw invalid(`Idempotency-Key must have 1 to ${LIMITS.appendKeyBytesMax} bytes`);

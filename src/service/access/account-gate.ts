@@ -11,6 +11,7 @@
  * A node that is cut off still serves `eventual` reads to an account that was revoked meanwhile. Refusing them would
  * need a lease, and these reads exist to outlast such an outage.
  */
+
 import { type Account, isExpired } from '../../core/access/account.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/authentication-gate.js';
 import { Caller } from '../../core/access/caller.js';
@@ -20,6 +21,7 @@ import { findEntry } from '../../core/access/sign-in-lists.js';
 import type { ClusterRecord, FinishedRestore } from '../../core/cluster/cluster-record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hexText, utf8Bytes } from '../../lib/binary/bytes.js';
+import { nodeIsJoining } from '../../ports/call-checks.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
 import type { NodeHealth } from '../../ports/node-health.js';
@@ -179,7 +181,7 @@ export class AccountGate implements Gate {
   }
 
   callerOf(principal: string): Caller | undefined {
-    if (this.record === undefined) throw stillJoining();
+    if (this.record === undefined) throw nodeIsJoining();
     if (this.callers.size === 0) return this.#formerCallers?.get(parsePrincipal(principal).account);
     const caller = this.callers.get(principal) ?? this.callers.get(parsePrincipal(principal).account);
     if (caller !== undefined) return caller;
@@ -207,7 +209,7 @@ export class AccountGate implements Gate {
   #passWithoutAccounts(credentials: Credentials): Pass | RingfoldError {
     if (this.options.admitsOtherMachines || credentials.isLocal) return FREE_PASS;
     // The cluster may have accounts that a joining node does not know yet, so its refusal must not be final.
-    return this.isJoining ? stillJoining() : noAccounts(this.closedNotice!);
+    return this.isJoining ? nodeIsJoining() : noAccounts(this.closedNotice!);
   }
 
   /** Says why the node refuses other machines, and how to change that. Undefined if it does not. */
@@ -265,10 +267,6 @@ export class AccountGate implements Gate {
       isRefused ? pass : new RingfoldError('UNAVAILABLE', "the caller's rights have changed; ask again"),
     );
   }
-}
-
-function stillJoining(): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
 }
 
 /** Clients and the console recognise this refusal by its detail. */

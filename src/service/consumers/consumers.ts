@@ -4,6 +4,7 @@
  * Groups exist only in memory. Positions, states and failures are stored in the partitions, where a new leader finds
  * them.
  */
+
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { covers, joinFilters } from '../../core/consumer-filter.js';
@@ -24,6 +25,7 @@ import type { Model } from '../../core/model/model.js';
 import { byName } from '../../lib/collections/by-name.js';
 import { checkFilter } from '../../partition/consumers/consumer-checkpoints.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
+import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { Engine } from '../../ports/engine.js';
 import { contextOfPeer } from '../routing/peer-context.js';
 import { ConsumerGroup, type ConsumerGroupOptions, takenBack } from './consumer-group.js';
@@ -66,8 +68,7 @@ export class Consumers implements EventConsumers {
 
   async takeEvents(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]> {
     if (this.isElsewhere(request)) return await this.forward(request.nodeId, 'takeEvents', request, context);
-    if (this.engine.catalog.record === undefined)
-      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    if (this.engine.catalog.record === undefined) throw nodeIsJoining();
     const known = this.groups.get(request.consumer.name);
     if (request.isLeaving) {
       known?.leave(request.sessionId);

@@ -5,6 +5,7 @@
  * Any other node asks the leader of the cluster group, because its copy may be outdated. Meanwhile it votes, so that a
  * refusal costs no majority, but it takes no calls and runs no jobs.
  */
+
 import type { ClusterRecord } from '../../core/cluster/cluster-record.js';
 import { refusalOf } from '../../core/cluster/model-refusal.js';
 import {
@@ -17,6 +18,7 @@ import {
 } from '../../core/cluster/recorded-model.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { NOT_DONE } from '../../core/write-outcome.js';
 import { sleep } from '../../ports/clock.js';
 import type { CallGate, Engine } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
@@ -90,6 +92,7 @@ export class ModelAdmission implements CallGate {
     throw new RingfoldError(
       'UNAVAILABLE',
       `this node does not serve: ${this.#refusal?.message ?? UNCONFIRMED}`,
+      { details: NOT_DONE },
     );
   }
 

@@ -10,6 +10,7 @@
  *
  * An append whose events are all dropped succeeds, because an error would break programs that know nothing of stages.
  */
+
 import type { OrError } from '../../codec/method.js';
 import type {
   AppendRequest,
@@ -24,6 +25,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import type { IncomingEvent, Stage } from '../../core/model/stage.js';
+import { NOT_DONE } from '../../core/write-outcome.js';
 import { mapInBatches } from '../../lib/async/batches.js';
 import { promised, relay } from '../../lib/async/reply.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
@@ -232,7 +234,9 @@ export class Intake {
     if (isCancelled(context))
       return new RingfoldError('CANCELLED', 'the caller cancelled while the request was in the stages');
     if (this.options.clock.monotonicMs() >= context.deadlineMs)
-      return new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed in the stages; nothing was stored');
+      return new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed in the stages; nothing was stored', {
+        details: NOT_DONE,
+      });
     return this.closedBy;
   }
 }

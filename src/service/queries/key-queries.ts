@@ -45,6 +45,7 @@ import { customerOf } from '../../partition/views/read-keys.js';
 import type { ViewProblems } from '../../partition/views/view-problems.js';
 import type { ViewVersions } from '../../partition/views/view-versions.js';
 import type { ViewQuery } from '../../partition/views/views-job.js';
+import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { BuildSurvey } from './build-survey.js';
 import { DownPartitions } from './down-partitions.js';
 import { Gathering, type GatheringParts } from './gathering.js';
@@ -178,7 +179,7 @@ export class KeyQueries implements CustomerQueries {
 
   private checkJoined(): void {
     if (!this.options.engine.ownership.map.isEmpty) return;
-    throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    throw nodeIsJoining();
   }
 
   /** Lists all customers, partition by partition in the order of their ranges. */

@@ -11,9 +11,11 @@
  * A reservation lasts until the log has answered its entry, which is offered only in the reservation's tenure
  * (`partition/unique/key-checks.ts`). The next owner decides all earlier entries before it answers a search.
  */
+
 import { RingfoldError } from '../../core/errors.js';
 import { keysUnknown, keyTaken } from '../../core/model/key-errors.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
+import { NOT_DONE } from '../../core/write-outcome.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
 import type { KeyClaim, KeyReserver } from '../../partition/unique/key-checks.js';
@@ -149,7 +151,7 @@ function searchFailure(index: string, thrown: unknown): RingfoldError {
 
 function undecided(index: string, why: string): RingfoldError {
   const message = `the unique index '${index}' cannot check this write yet, because ${why}; nothing was stored; try again`;
-  return new RingfoldError('UNAVAILABLE', message, { details: { index } });
+  return new RingfoldError('UNAVAILABLE', message, { details: { index, ...NOT_DONE } });
 }
 
 function tooManyClaims(): RingfoldError {

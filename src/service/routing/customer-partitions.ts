@@ -15,6 +15,7 @@ import type { Partition } from '../../partition/partition.js';
 import { hasMovedOn } from '../../partition/split/moved-customer-error.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import type { WriteCall } from '../../partition/write/entry-runs.js';
+import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 
 /** Where a customer is on this node. A split can change it. */
@@ -64,7 +65,7 @@ export class CustomerPartitions {
   checkOpen(): void {
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the node is stopping');
     if (!this.directory.map.isEmpty) return;
-    throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    throw nodeIsJoining();
   }
 
   close(): void {

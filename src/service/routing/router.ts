@@ -12,6 +12,7 @@ import { DATA_CALLS } from '../../api/data-calls.js';
 import type { CallContext, FoldedRequest, GetRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
+import { WriteAttempts } from '../../core/write-outcome.js';
 import { promised, type Reply, relay } from '../../lib/async/reply.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
@@ -113,7 +114,11 @@ export class Router {
           forwardCall(this.engine.peers, owner, call, request, watched),
         );
       } catch (error) {
-        throw await this.engine.catalog.confirmRefusal(this.reported(error, customer));
+        const last = await this.engine.catalog.confirmRefusal(this.reported(error, customer));
+        if (route.effect(request) === 'none' || error === failure) throw last;
+        const attempts = new WriteAttempts();
+        attempts.failed(failure);
+        throw attempts.finalError(last);
       }
     };
     const recover: Recover =

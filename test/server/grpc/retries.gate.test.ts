@@ -39,7 +39,9 @@ describe('a call that fails for now', () => {
     store.before = failing('append', 1_000, () => new RingfoldError('STORAGE_FULL', 'the disk is full'));
     await expect(client.append('ada', registered, { deadlineMs: 600 })).rejects.toMatchObject({
       code: 'STORAGE_FULL',
-      message: expect.stringMatching(/^the disk is full \(gave up at the deadline; it failed \d+ times\)$/),
+      message: expect.stringMatching(
+        /^the disk is full \(gave up at the deadline; it failed \d+ times\)\. The outcome is unknown/,
+      ),
     });
     expect(store.calls.length).toBeGreaterThan(2);
   });
@@ -56,13 +58,16 @@ describe('a call that is answered', () => {
   ])('with %s is not made again', async (code) => {
     const { client, store } = await pairs.open();
     store.before = failing('append', 1, () => new RingfoldError(code, 'no'));
-    await expect(client.append('ada', registered)).rejects.toMatchObject({ code, message: 'no' });
+    await expect(client.append('ada', registered)).rejects.toMatchObject({
+      code,
+      message: expect.stringMatching(/^no($|\. The outcome is unknown)/),
+    });
     expect(store.calls).toHaveLength(1);
   });
 });
 
 describe('a removal', () => {
-  const isOfUnknownFate = { message: expect.stringContaining('whether the removal was done is unknown') };
+  const isOfUnknownFate = { message: expect.stringContaining('The outcome is unknown') };
 
   it('is not repeated when its answer is lost: the repeat would remove what was registered anew', async () => {
     const { client, store } = await pairs.open();

@@ -229,6 +229,11 @@ describe('a request that fails here', () => {
     expect(await outcomes()).toEqual(all(refused));
   });
 
+  it('in a way that may have stored it is not denied by the owner', async () => {
+    [here, there] = [failing('STORAGE_FULL'), failing('NOT_OWNER')];
+    expect(await outcomes()).toMatchObject({ appendWithId: 'there UNAVAILABLE', get: 'there NOT_OWNER' });
+  });
+
   it('of a caller who asks owners itself is passed on all the same when it is the replica here that is hurt', async () => {
     call = { ...anyCall, isForOwner: true };
     expect(await outcomes()).toEqual(all('here NOT_OWNER'));

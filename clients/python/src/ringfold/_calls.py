@@ -9,15 +9,8 @@ from typing import TypeVar
 from . import _messages as pb
 from ._cluster import Cluster, backoff_seconds
 from ._connection import Connection
-from ._errors import (
-    Origin,
-    RingfoldError,
-    invalid,
-    is_transient,
-    proves_not_executed,
-    unavailable,
-    with_origin,
-)
+from ._errors import Origin, RingfoldError, invalid, is_transient, unavailable, with_origin
+from ._outcome import final_error, may_have_run
 from ._requests import encode
 from ._subscription import StartingSubscriptions
 from ._target import checked_timeout
@@ -75,6 +68,7 @@ class Calls:
             customer_id,
             timeout,
             is_idempotent,
+            append_id=call.append.append_id or call.write.append_id,
         )
 
     async def unary(
@@ -135,11 +129,14 @@ class Calls:
         timeout: float | None,
         is_idempotent: bool = True,
         is_long_poll: bool = False,
+        append_id: bytes = b"",
     ) -> _Result:
         seconds = self.seconds(timeout)
         deadline = monotonic() + seconds
         node: Connection | None = None
         reason: RingfoldError | None = None
+        doubt: RingfoldError | None = None
+        is_waiting_for_answer = False
         failures = 0
         may_abandon = is_idempotent and not is_long_poll
         try:
@@ -150,21 +147,26 @@ class Calls:
                 while True:
                     node = await self._cluster.choose(customer_id, avoided=node)
                     origin.node, origin.request_id = node.address, None
+                    is_waiting_for_answer = True
                     try:
                         if may_abandon and failures == 0 and len(self._cluster.connected) > 1:
                             return await _briefly(attempt(node, deadline - monotonic()), node)
                         return await attempt(node, deadline - monotonic())
                     except RingfoldError as error:
-                        if not (is_transient(error) if is_idempotent else proves_not_executed(error)):
+                        is_waiting_for_answer = False
+                        doubt = error if may_have_run(error) else doubt
+                        if not is_transient(error) or (doubt and not is_idempotent):
                             raise
                         reason = error
                     failures += 1
                     self._cluster.demote(node)
                     await asyncio.sleep(max(reason.retry_after, backoff_seconds(failures)))
         except TimeoutError:
-            raise with_origin(self._gave_up(reason if is_idempotent else None, seconds), origin) from None
+            doubt = timed_out(seconds) if is_waiting_for_answer else doubt
+            last = self._gave_up(reason, seconds)
         except RingfoldError as error:
-            raise with_origin(error, origin) from None
+            last = error
+        raise with_origin(final_error(last, doubt, append_id) if origin.call in _WRITES else last, origin)
 
     def _gave_up(self, reason: RingfoldError | None, seconds: float) -> RingfoldError:
         if not self._cluster.connected:

@@ -82,11 +82,6 @@ def is_transient(error: RingfoldError) -> bool:
     return error.code in _TRANSIENT
 
 
-def proves_not_executed(error: RingfoldError) -> bool:
-    """Only nodes report these two codes, and they do so before they begin with a request."""
-    return error.code in ("NOT_OWNER", "RESOURCE_EXHAUSTED")
-
-
 def from_detail(detail: pb.ErrorDetail) -> RingfoldError:
     kind = ConflictError if detail.code == "REVISION_CONFLICT" else RingfoldError
     return kind(detail.code, detail.message, detail.details, detail.retryable, detail.retry_after_ms / 1000)

@@ -8,6 +8,7 @@ from uuid import uuid4
 from . import _messages as pb
 from ._channel import Channel
 from ._errors import Origin, RingfoldError, from_detail, unavailable
+from ._outcome import may_have_run
 from ._requests import encode
 
 FRAME_BYTES_MAX = 1024 * 1024
@@ -57,8 +58,10 @@ class Exchange:
         raise unavailable(self._channel.address, "the node is stopping")
 
     def fail(self, error: RingfoldError) -> None:
+        # A refusal of the connection, as for a revoked token, says nothing about the calls that were sent.
+        lost = error if may_have_run(error) else unavailable(self._channel.address, error.message)
         for call_id in self._waiting:
-            self._settle(call_id, error)
+            self._settle(call_id, error if call_id in self._unsent else lost)
 
     def _settle(self, call_id: int, outcome: pb.ExchangeAnswer | RingfoldError) -> None:
         future = self._waiting.get(call_id)

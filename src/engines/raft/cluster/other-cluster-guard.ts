@@ -5,8 +5,10 @@
  *
  * Only a lone, empty node is blocked, so that a reused address cannot stop a cluster that is in use.
  */
+
 import { RingfoldError } from '../../../core/errors.js';
 import { shortId } from '../../../core/short-id.js';
+import { NOT_DONE } from '../../../core/write-outcome.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { CallGate } from '../../../ports/engine.js';
 import type { NodeHealth } from '../../../ports/node-health.js';
@@ -56,7 +58,8 @@ export class OtherClusterGuard implements CallGate {
   async pass(): Promise<void> {
     await this.#hold;
     const reason = this.#blockedBy ?? this.#options.founding.reason();
-    if (reason !== undefined) throw new RingfoldError('UNAVAILABLE', `this node does not serve: ${reason}`);
+    if (reason !== undefined)
+      throw new RingfoldError('UNAVAILABLE', `this node does not serve: ${reason}`, { details: NOT_DONE });
   }
 
   /** Makes an empty node's calls wait until former peers have had time to greet it. Call it before clients connect. */

@@ -1,5 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Position } from '../../../core/raft/types.js';
+import { NOT_DONE } from '../../../core/write-outcome.js';
 import { Queue } from '../../../lib/collections/queue.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { ProposeOptions } from '../../../ports/partition-log.js';
@@ -193,5 +194,6 @@ function superseded(): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
     'another node took over before the request was committed; nothing was done; try again',
+    { details: NOT_DONE },
   );
 }

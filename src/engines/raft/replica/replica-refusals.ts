@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { NOT_DONE } from '../../../core/write-outcome.js';
 import { READ_AGAIN_MS } from './reopen-after-failed-read.js';
 
 /** Retry delay while a group is between leaders. */
@@ -7,7 +8,7 @@ const RETRY_ELECTION_MS = 50;
 export function electionUnderWay(): RingfoldError {
   const message =
     'the partition is electing its leader; try again in a moment. If this lasts, see `ringfold status`';
-  return new RingfoldError('UNAVAILABLE', message, { retryAfterMs: RETRY_ELECTION_MS });
+  return new RingfoldError('UNAVAILABLE', message, { retryAfterMs: RETRY_ELECTION_MS, details: NOT_DONE });
 }
 
 export function fateUnknown(): RingfoldError {

@@ -21,8 +21,10 @@
  * - Calls that have given up their places are bounded only by the ports' memory budget and by their deadlines.
  * - An account's rights are checked only before the queue, so a report that waits still runs after their revocation.
  */
+
 import type { AdmissionPlace } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { NOT_DONE } from '../../../core/write-outcome.js';
 import { Queue } from '../../../lib/collections/queue.js';
 import { callerCancelled, nodeIsStopping } from '../../../ports/call-checks.js';
 import { type Cancel, type Clock, idleMsOf, sleep } from '../../../ports/clock.js';
@@ -118,6 +120,7 @@ export class AdmissionQueue {
     const overloaded = (cause: string) =>
       new RingfoldError('RESOURCE_EXHAUSTED', `${cause}; try again later, or send fewer at a time`, {
         retryAfterMs: RETRY_AFTER_MS,
+        details: NOT_DONE,
       });
     this.#errors = {
       deadline: overloaded(`the node has too many ${what} to store this one before its deadline`),
