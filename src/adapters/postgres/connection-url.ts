@@ -18,6 +18,7 @@ export interface ConnectionSettings {
   readonly servers: readonly Server[];
   readonly user: string;
   readonly password: string | undefined;
+  readonly passwordFile: string;
   readonly database: string;
   readonly applicationName: string;
   readonly options: string | undefined;
@@ -62,7 +63,27 @@ type Parameters = Partial<Record<Parameter, string>>;
 const OTHER_LIBPQ_PARAMETERS =
   /^(?:(?:keepalives|ssl|gss|krb|require|oauth|tcp|load_balance|fallback)[a-z_]+|hostaddr|client_encoding|service|replication)$/;
 
+/**
+ * The other variables that change where or how safely libpq connects, each with the values that ask for what a node does
+ * anyway. The driver follows PGSSLNEGOTIATION. See https://www.postgresql.org/docs/current/libpq-envars.html.
+ */
+const UNSUPPORTED_VARIABLES: Readonly<Record<string, readonly string[]>> = {
+  PGSERVICE: [],
+  PGHOSTADDR: [],
+  PGREQUIREAUTH: [],
+  PGREQUIREPEER: [],
+  PGGSSENCMODE: ['disable', 'prefer'],
+  PGMINPROTOCOLVERSION: ['3.0'],
+  PGSSLCRL: [],
+  PGSSLCRLDIR: [],
+  PGSSLCERTMODE: ['allow'],
+  PGSSLSNI: ['1'],
+  PGSSLMINPROTOCOLVERSION: ['tlsv1', 'tlsv1.1', 'tlsv1.2'],
+  PGSSLMAXPROTOCOLVERSION: ['tlsv1.3'],
+};
+
 const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'];
+const IS_WINDOWS = process.platform === 'win32';
 const DEFAULT_PORT = 5432;
 const CONNECT_TIMEOUT_MS = 3000;
 const KEEP_ALIVE_SECONDS = '10';
@@ -74,6 +95,7 @@ export function connectionSettings(url: string, environment: Environment): Conne
   const given: Parameters = {};
   for (const name of Object.keys(PARAMETERS) as Parameter[])
     given[name] = inUrl[name] || environment[PARAMETERS[name]] || undefined;
+  if (environment.PGREQUIRESSL?.startsWith('1')) given.sslmode ??= 'require';
   const { target_session_attrs: target = 'any', connect_timeout: timeout } = given;
   if (!['any', 'read-write', 'primary'].includes(target))
     throw invalidUrl('target_session_attrs must be read-write or primary, because nodes write');
@@ -89,12 +111,15 @@ export function connectionSettings(url: string, environment: Environment): Conne
   if (channelBinding === 'require' && mode === 'disable')
     throw invalidUrl('channel_binding=require needs TLS, which sslmode=disable turns off');
   const tls = mode === 'disable' ? undefined : tlsOf(mode, given);
+  refuseUnsupported(environment, servers.every(({ host }) => host.startsWith('/')) ? undefined : tls);
   const authorityFile = given.sslrootcert === 'system' ? undefined : given.sslrootcert;
   const hasFiles = tls !== undefined && canBeReadAgain([authorityFile, given.sslcert, given.sslkey]);
   return {
     servers,
     user,
     password: given.password,
+    passwordFile:
+      environment.PGPASSFILE || (IS_WINDOWS ? defaultFile('pgpass.conf') : join(homedir(), '.pgpass')),
     database: given.dbname ?? user,
     applicationName: given.application_name ?? 'ringfold',
     options: given.options,
@@ -146,6 +171,23 @@ function unsupported(name: string, mayBePassword: boolean): RingfoldError {
     ? `the parameter ${name} is not supported. Remove it from the URL`
     : 'the URL has an unknown parameter, which may be part of a password. In a password, write & as %26';
   return invalidUrl(`${problem}. Supported are: ${Object.keys(PARAMETERS).join(', ')}`);
+}
+
+/** @param tls undefined if no connection uses TLS */
+function refuseUnsupported(environment: Environment, tls: ConnectionOptions | undefined): void {
+  for (const [name, harmless] of Object.entries(UNSUPPORTED_VARIABLES)) {
+    const value = environment[name]?.toLowerCase();
+    if (value && !harmless.includes(value) && (tls !== undefined || !name.startsWith('PGSSL')))
+      throw invalidUrl(
+        `psql follows the variable ${name}, but a node cannot. Unset it to connect without it`,
+      );
+  }
+  // libpq reads this file only together with an authority's file.
+  const revocations = defaultFile('root.crl');
+  if (tls?.ca !== undefined && existsSync(revocations))
+    throw invalidUrl(
+      `psql refuses the certificates that ${revocations} revokes, but a node cannot. To connect without that check, run the node as a user without this file`,
+    );
 }
 
 function keepAliveMsOf(given: Parameters): number | undefined {
@@ -203,13 +245,19 @@ function identityOf({ sslcert, sslkey, sslpassword }: Parameters): ConnectionOpt
 
 /** Without a path, the file in `~/.postgresql` is used if there is one. */
 function fileOf(parameter: Parameter, path: string | undefined, defaultName: string): Buffer | undefined {
-  const found = path ?? join(homedir(), '.postgresql', defaultName);
+  const found = path ?? defaultFile(defaultName);
   if (path === undefined && !existsSync(found)) return undefined;
   try {
     return readFileSync(found);
   } catch (thrown) {
     throw invalidUrl(`${parameter} cannot be read: ${(thrown as Error).message}`);
   }
+}
+
+function defaultFile(name: string): string {
+  return IS_WINDOWS
+    ? join(process.env.APPDATA ?? '', 'postgresql', name)
+    : join(homedir(), '.postgresql', name);
 }
 
 function decoded(text: string): string {

@@ -78,6 +78,58 @@ describe('the URL of --postgres', () => {
     expect(connectionSettings(`${SHOP}?${query}`, {})).toMatchObject({ allowsPlainText, tls });
   });
 
+  it.each([
+    'PGSERVICE=shop',
+    'PGHOSTADDR=127.0.0.2',
+    'PGREQUIREAUTH=scram-sha-256',
+    'PGREQUIREPEER=postgres',
+    'PGGSSENCMODE=require',
+    'PGMINPROTOCOLVERSION=3.2',
+    'PGSSLCRL=revoked.pem',
+    'PGSSLCRLDIR=revoked',
+    'PGSSLCERTMODE=require',
+    'PGSSLSNI=0',
+    'PGSSLMINPROTOCOLVERSION=TLSv1.3',
+    'PGSSLMAXPROTOCOLVERSION=TLSv1.2',
+  ])('is refused beside %s', (variable) => {
+    const [name, value] = variable.split('=') as [string, string];
+    expect(thrownBy(() => connectionSettings(SHOP, { [name]: value }))).toMatchObject({
+      code: 'INVALID_CONFIGURATION',
+      message: expect.stringContaining(`the variable ${name},`),
+    });
+  });
+
+  it.each([
+    ['', { PGSERVICE: '', PGSERVICEFILE: 'services', PGSYSCONFDIR: '/etc', PGDATA: '/data', PGTZ: 'UTC' }],
+    ['', { PGGSSENCMODE: 'disable', PGKRBSRVNAME: 'pg', PGCLIENTENCODING: 'UTF8', PGSSLCOMPRESSION: '0' }],
+    ['', { PGSSLMINPROTOCOLVERSION: 'TLSv1.2', PGSSLMAXPROTOCOLVERSION: 'TLSv1.3', PGSSLSNI: '1' }],
+    ['', { PGSSLCERTMODE: 'allow', PGLOADBALANCEHOSTS: 'random', PGMAXPROTOCOLVERSION: 'latest' }],
+    ['sslmode=disable', { PGSSLCRL: 'revoked.pem' }],
+    ['host=/run/postgresql', { PGSSLCRL: 'revoked.pem' }],
+  ])('is accepted beside harmless variables (%#)', (query, environment) => {
+    expect(connectionSettings(`${SHOP}?${query}`, environment)).toMatchObject({ user: 'shop' });
+  });
+
+  it.each([
+    [{ PGREQUIRESSL: '1' }, false],
+    [{ PGREQUIRESSL: '0' }, true],
+    [{ PGREQUIRESSL: '1', PGSSLMODE: 'prefer' }, true],
+  ])('on loopback, with %j, allows plain text: %s', (environment, allowsPlainText) => {
+    expect(connectionSettings('postgres://localhost', environment)).toMatchObject({ allowsPlainText });
+  });
+
+  it('is refused beside a default list of revocations, if libpq would read that', async () => {
+    const home = await temporaryDirectory();
+    vi.stubEnv('HOME', home);
+    mkdirSync(join(home, '.postgresql'));
+    writeFileSync(join(home, '.postgresql/root.crl'), '');
+    expect(connectionSettings(SHOP, {}).tls).toMatchObject({ rejectUnauthorized: false });
+    writeFileSync(join(home, '.postgresql/root.crt'), CERTIFICATES.authority);
+    expect(thrownBy(() => connectionSettings(SHOP, {})).message).toContain(
+      join(home, '.postgresql/root.crl'),
+    );
+  });
+
   it('does not look for a file named by sslrootcert=system', async () => {
     const [authority, before] = [await TestAuthority.create(), process.cwd()];
     process.chdir(await temporaryDirectory());
