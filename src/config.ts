@@ -154,13 +154,7 @@ function memoryBytes(): number {
 function invalidValue(option: ConfigOption, { value, source, place }: GivenValue): RingfoldError {
   const text = typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value));
   const shown = SECRETS.includes(option.name) ? '(not shown)' : shorten(text, 200);
-  const hasCommas =
-    option.kind === 'list' &&
-    source === 'flag' &&
-    Array.isArray(value) &&
-    value.some((one) => String(one).includes(','));
-  const advice = hasCommas ? `. Repeat ${place} for each value, without commas` : '';
-  const message = `${place} must be ${option.range}, but is '${shown}'${advice}`;
+  const message = `${place} must be ${option.range}, but is '${shown}'`;
   return new RingfoldError('INVALID_CONFIGURATION', message, {
     details: { option: option.name, source, value: shown, allowed: option.range },
   });

@@ -67,7 +67,7 @@ export function addressOrOff(otherwise: string, meaning: string) {
 }
 
 export function hostNameList(meaning: string) {
-  return option(listOf(z.string().regex(/^[\w.-]+$/)), {
+  return option(addressesOf(z.string().regex(/^[\w.-]+$/)), {
     kind: 'list',
     placeholder: 'name',
     range: 'a list of host names, without ports',
@@ -83,7 +83,7 @@ export function originList(meaning: string) {
     .regex(/^https?:\/\/[^/*?#@]+\/?$/)
     .refine((given) => URL.canParse(given))
     .transform((given) => new URL(given).origin);
-  return option(listOf(origin), {
+  return option(addressesOf(origin), {
     kind: 'list',
     placeholder: 'origin',
     range: 'a list of origins, like https://shop.example',
@@ -110,7 +110,7 @@ export function optionalSecureUrl(meaning: string) {
 
 /** A list of secure URLs. Each gets a final slash, as in a browser's address bar. */
 export function secureDirectoryUrlList(meaning: string) {
-  return option(listOf(secureUrl.transform((given) => new URL(given).href.replace(/\/?$/, '/'))), {
+  return option(addressesOf(secureUrl.transform((given) => new URL(given).href.replace(/\/?$/, '/'))), {
     kind: 'list',
     placeholder: 'URL',
     range: 'a list of https URLs without a query (http only on loopback)',
@@ -239,7 +239,7 @@ export function list(placeholder: string, meaning: string) {
 const nodeAddress = hostAndPort.refine((given) => !given.endsWith(':0'));
 
 export function addressList(meaning: string) {
-  return option(listOf(nodeAddress), {
+  return option(addressesOf(nodeAddress), {
     kind: 'list',
     placeholder: 'host:port',
     range: 'a list of host:port or [ipv6]:port, like 10.0.0.7:7403',
@@ -254,7 +254,7 @@ export function addressPairList(meaning: string) {
     .string()
     .transform((given) => given.split('='))
     .pipe(z.tuple([nodeAddress, nodeAddress]));
-  const pairs = listOf(pair)
+  const pairs = addressesOf(pair)
     .refine((all) => [0, 1].every((side) => new Set(all.map((one) => one[side])).size === all.length))
     .transform((all): readonly string[] => all.map((one) => one.join('=')));
   return option(pairs, {
@@ -276,6 +276,13 @@ function listOf<Item extends ZodType>(item: Item) {
           .filter((part) => part !== '')
       : given;
   return z.preprocess(split, z.array(item).readonly());
+}
+
+/** Also splits each value of a repeated flag, because an address has no commas, unlike a file's name. */
+function addressesOf<Item extends ZodType>(item: Item) {
+  const split = (one: unknown) =>
+    typeof one === 'string' ? one.split(',').map((part) => part.trim()) : [one];
+  return z.preprocess((given) => (Array.isArray(given) ? given.flatMap(split) : given), listOf(item));
 }
 
 function numeric(parse: (text: string) => number | undefined, min: number, max: number) {

@@ -218,13 +218,34 @@ describe('a value', () => {
   });
 });
 
-describe('what is wrong', () => {
-  it('comes with the advice to repeat a flag whose value has commas', () => {
-    const messageOf = (...join: string[]) => thrownBy(() => parseConfig({ flags: { join } })).message;
-    expect(messageOf('a:7403,b:7403')).toMatch(/\. Repeat --join for each value, without commas$/);
-    expect(messageOf('a:7403', 'b')).not.toContain('Repeat');
+describe('a flag with commas', () => {
+  it.each([
+    ['join', ['a:7403', '[::1]:7403', 'c:7403']],
+    ['publishedAddress', ['a:1=b:1', 'a:2=b:2', 'a:3=b:3']],
+    ['httpHost', ['a.example', 'b.example', 'c.example']],
+    ['httpCorsOrigin', ['https://a.example', 'https://b.example', 'https://c.example']],
+    ['oidcTrustedDomain', ['a.example', 'b.example', 'c.example']],
+    ['consoleUrl', ['https://a.example/', 'https://b.example/', 'https://c.example/']],
+  ] as const)('is a list of addresses for %s', (name, [first, second, third]) => {
+    const signIn = {
+      oidcIssuer: 'https://id.example',
+      oidcClientId: 'id',
+      consoleUrl: ['https://a.example/'],
+    };
+    const config = parseConfig({ flags: { ...signIn, [name]: [`${first}, ${second}`, third] } });
+    expect(config[name]).toEqual([first, second, third]);
   });
 
+  it.each(['', ',', 'a:7403,b'])('is refused as --join %j, so that the node founds no cluster', (given) => {
+    expect(thrownBy(() => parseConfig({ flags: { join: [given] } })).message).toContain('--join must be');
+  });
+
+  it("is one file's name for --model", () => {
+    expect(parseConfig({ flags: { model: ['a,b.ts'] } }).model).toEqual(['a,b.ts']);
+  });
+});
+
+describe('what is wrong', () => {
   it('is told with its place, its value and what it may be', () => {
     const broken = { partitions: 'many' };
     expect(thrownBy(() => parseConfig({ flags: broken })).message).toBe(
