@@ -89,10 +89,10 @@ export async function writeDurably(
   await syncDirectory(dirname(file));
 }
 
-/** Returns 0 if the disk is gone. Blocks are counted in `frsize`. `bsize` can be larger, as with Docker Desktop. */
+/** Returns 0 if the disk is gone. `bsize` can be too large, as with Docker Desktop, but Node.js 26.0 has no `frsize`. */
 export function freeBytesOf(directory: string): number {
   try {
-    const { bavail, frsize } = statfsSync(directory);
+    const { bavail, bsize, frsize = bsize } = statfsSync(directory);
     return bavail * frsize;
   } catch {
     return 0;
