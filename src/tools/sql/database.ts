@@ -11,18 +11,25 @@ const MEMORY_PERCENT_MAX = 50;
 const INTERRUPT_MS_MAX = 1000;
 const INTERRUPT_INTERVAL_MS = 50;
 
-/** The only place that loads DuckDB. @throws INVALID_CONFIGURATION if it is not installed */
+/** The oldest major version of DuckDB that works. npm cannot check it, because it takes every release for a prerelease. */
+const DUCKDB_MAJOR_MIN = 2;
+
+/** The only place that loads DuckDB. @throws INVALID_CONFIGURATION if it is not installed, or too old */
 async function importDuckDB(): Promise<DuckDBModule> {
-  try {
-    return await import('@duckdb/node-api');
-  } catch (cause) {
-    const isMissing = (cause as NodeJS.ErrnoException).code === 'ERR_MODULE_NOT_FOUND';
-    const reason = isMissing ? 'is not installed' : `does not load (${String(cause).split('\n')[0]})`;
-    const message =
-      `\`ringfold sql\` needs the optional package @duckdb/node-api, which ${reason}\n` +
-      'Run `npm install @duckdb/node-api` where you installed ringfold, with --global if you used that';
-    throw new RingfoldError('INVALID_CONFIGURATION', message, { cause });
-  }
+  const duckdb = await import('@duckdb/node-api').catch((cause: NodeJS.ErrnoException) => {
+    const isMissing = cause.code === 'ERR_MODULE_NOT_FOUND';
+    throw unusable(isMissing ? 'is not installed' : `does not load (${String(cause).split('\n')[0]})`, cause);
+  });
+  const version = duckdb.version().replace(/^v/, '');
+  if (Number.parseInt(version, 10) >= DUCKDB_MAJOR_MIN) return duckdb;
+  throw unusable(`must have DuckDB ${DUCKDB_MAJOR_MIN}.0 or later, but has ${version}`);
+}
+
+function unusable(reason: string, cause?: unknown): RingfoldError {
+  const message =
+    `\`ringfold sql\` needs the optional package @duckdb/node-api, which ${reason}\n` +
+    'Run `npm install @duckdb/node-api@latest` where you installed ringfold, with --global if you used that';
+  return new RingfoldError('INVALID_CONFIGURATION', message, { cause });
 }
 
 /** A DuckDB in this process. It downloads nothing, and writes no file unless a statement says so. */

@@ -213,6 +213,25 @@ it('without DuckDB, a node starts and the command says how to install it', async
   ]);
 });
 
+it('refuses a DuckDB that is too old, and says what to install', async () => {
+  const { node } = await startSqlNode();
+  const register = join(await temporaryDirectory(), 'register.mjs');
+  await writeFile(
+    register,
+    `import { registerHooks } from 'node:module';
+    const old = 'data:text/javascript,export const version = () => "v1.5.6"';
+    registerHooks({ resolve: (name, context, next) => next(name === '@duckdb/node-api' ? old : name, context) });`,
+  );
+  const withOld = ['env', `NODE_OPTIONS=${process.env.NODE_OPTIONS} --import=${register}`];
+  const { exitCode, stderr } = await finished(
+    spawnRingfold(['sql', 'select 1', '--address', node.address], withOld),
+  );
+  expect([exitCode, stderr.replace(/\s+/g, ' ')]).toEqual([
+    2,
+    expect.stringMatching(/2\.0 or later, but has 1\.5\.6.*npm install @duckdb\/node-api@latest/),
+  ]);
+});
+
 /** True once the process has used another tenth of a second of CPU time. */
 function isBusy({ pid }: ChildProcess): () => boolean {
   const ticks = () => Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[13]);
