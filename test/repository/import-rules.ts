@@ -18,7 +18,7 @@ export interface LayerRule {
 export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   lib: {
     layers: [],
-    packages: ['currency-codes', 'fastest-levenshtein', 'iso-3166'],
+    packages: ['currency-codes', 'fastest-levenshtein', 'iso-3166', 'http-proxy-agent', 'https-proxy-agent'],
     builtins: true,
   },
   core: { layers: ['lib'], packages: ['zod', 'acorn'], builtins: false },

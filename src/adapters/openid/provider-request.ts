@@ -26,7 +26,7 @@ export async function requestProvider(
       };
       // An error for several addresses has no message.
       const fail = ({ message, code }: NodeJS.ErrnoException) => giveUp(message || String(code));
-      const request = route.request({ method, headers }, giveUp).on('error', fail);
+      const request = route.request({ method, headers }).on('error', fail);
       timer = setTimeout(giveUp, PROVIDER_ANSWER_MS_MAX, `timeout after ${PROVIDER_ANSWER_MS_MAX / 1000} s`);
       request.on('response', (answer) => responseOf(answer).then(resolve, fail));
       request.end(body?.toString());

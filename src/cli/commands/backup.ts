@@ -79,6 +79,7 @@ Examples:
 
 For S3, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or
 AWS_PROFILE. AWS_ENDPOINT_URL names a server other than AWS.
+HTTPS_PROXY, HTTP_PROXY and NO_PROXY choose a proxy.
 
 If a directory is named like a command, write ./list.
 

@@ -1,58 +1,104 @@
 /** Reaches a web server directly, or through the proxy that the usual environment variables choose. */
+import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
 import { BlockList, isIP } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { HttpProxyAgent } from 'http-proxy-agent';
+import { HttpsProxyAgent } from 'https-proxy-agent';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Close idle connections after 4 s. Many servers do so after 5 s, which would race with the next request. */
 const AGENT_OPTIONS = { keepAlive: true, timeout: 4_000 };
 
+/** A proxy has given no connection to the server. The message quotes neither the proxy's URL nor its answer. */
+export class ProxyError extends Error {}
+
 /** The connections to one URL. */
 export class WebRoute {
   /** Follows the server's name in a message. It names the proxy without its password, or is empty. */
   readonly proxyNote: string;
+  /** A request fails with a {@link ProxyError} if the proxy does. */
+  readonly agent: http.Agent;
   readonly #url: URL;
   readonly #transport: typeof http | typeof https;
-  readonly #agent: http.Agent;
-  readonly #timeoutMs: number | undefined;
+  readonly #closed = new AbortController();
 
-  /** @throws Error as {@link proxyFor} does */
-  constructor(url: URL, environment: Environment, tunnelMsMax: number) {
+  /**
+   * @param proxyMsMax the time that a proxy has to give a connection, which should be the time of an attempt
+   * @throws Error as {@link proxyFor} does
+   */
+  constructor(url: URL, environment: Environment, proxyMsMax: number) {
     const proxy = proxyFor(url, environment);
     this.proxyNote = proxy === undefined ? '' : ` (through the proxy ${proxy.host})`;
     this.#url = url;
     this.#transport = url.protocol === 'https:' ? https : http;
-    // `proxyFor` has chosen the proxy already, because Node.js knows no address ranges in NO_PROXY.
-    const proxyEnv = proxy && { HTTP_PROXY: proxy.href, HTTPS_PROXY: proxy.href };
-    this.#agent = new this.#transport.Agent({ ...AGENT_OPTIONS, proxyEnv });
-    // Opening a tunnel may take longer than a connection may be idle.
-    this.#timeoutMs = proxy && tunnelMsMax;
+    this.agent =
+      proxy === undefined
+        ? new this.#transport.Agent(AGENT_OPTIONS)
+        : proxyAgent(url, proxy, proxyMsMax, this.#closed.signal);
   }
 
-  /**
-   * Begins a request. While it waits for a proxy, it has no socket, and emits no event when it is destroyed.
-   * @param onRefusal gets a proxy's failure to open a tunnel, before the request's `error` listeners. Node.js would name the proxy's URL.
-   */
-  request(options: http.RequestOptions, onRefusal: (reason: string) => void): http.ClientRequest {
-    const request = this.#transport.request(this.#url, {
-      ...options,
-      agent: this.#agent,
-      timeout: this.#timeoutMs,
-    });
-    return request.on('error', ({ code, statusCode }: NodeJS.ErrnoException & { statusCode?: number }) => {
-      if (code !== 'ERR_PROXY_TUNNEL') return;
-      onRefusal(
-        statusCode === undefined
-          ? 'the proxy opened no tunnel'
-          : `the proxy refused the connection with status ${statusCode}`,
-      );
-    });
+  /** Begins a request. While it waits for a proxy, it has no socket, and emits no event when it is destroyed. */
+  request(options: http.RequestOptions): http.ClientRequest {
+    return this.#transport.request(this.#url, { ...options, agent: this.agent });
   }
 
   close(): void {
-    this.#agent.destroy();
+    this.#closed.abort();
+    this.agent.destroy();
   }
+}
+
+/**
+ * The agents of Node.js do not serve here: nothing can close their tunnel during its TLS handshake, and they send an
+ * https:// proxy no server name. The libraries take a signal, which closes the connection at any stage.
+ */
+function proxyAgent(url: URL, proxy: URL, proxyMsMax: number, closed: AbortSignal): http.Agent {
+  const Agent = url.protocol === 'https:' ? HttpsProxyAgent : HttpProxyAgent;
+  const agent: Pick<HttpProxyAgent<string>, 'connect' | 'connectOpts'> & http.Agent = new Agent(
+    proxy,
+    AGENT_OPTIONS,
+  );
+  const connect = agent.connect.bind(agent);
+  agent.connect = async (request, options) => {
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(), proxyMsMax);
+    const signal = AbortSignal.any([closed, late.signal]);
+    // `connect` reads these options before it first waits. Its own timeout would be that of an idle connection.
+    Object.assign(agent.connectOpts, { signal, timeout: undefined });
+    let status = 200;
+    request.once('proxyConnect', ({ statusCode = 200 }) => (status = statusCode));
+    try {
+      const socket = await connect(request, options).catch((error) => {
+        throw proxyError(status, error);
+      });
+      // After a refusal, the library returns a socket that replays it, as if the server had answered.
+      if (status !== 200) throw proxyError(status);
+      // Node.js hangs up on a socket with unread bytes, such as the server's part of the handshake. An abort also
+      // makes the socket emit an error, when `once` no longer listens.
+      if (socket instanceof TLSSocket)
+        await once(
+          socket.on('error', () => {}),
+          'secureConnect',
+          { signal },
+        );
+      return socket;
+    } catch (thrown) {
+      throw late.signal.aborted ? Object.assign(new Error('timed out'), { code: 'ETIMEDOUT' }) : thrown;
+    } finally {
+      clearTimeout(timer);
+    }
+  };
+  return agent;
+}
+
+function proxyError(status: number, error?: NodeJS.ErrnoException): ProxyError {
+  if (status > 200) return new ProxyError(`the proxy refused the connection with status ${status}`);
+  // The library's own errors have no code, and may quote the answer. An error for several addresses has no message.
+  if (error?.code === undefined) return new ProxyError('the proxy opened no tunnel');
+  return new ProxyError(`the connection to the proxy failed: ${error.message || error.code}`);
 }
 
 /** Returns undefined for a direct connection. @throws Error without the invalid value, which may hold a password */

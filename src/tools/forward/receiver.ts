@@ -67,14 +67,13 @@ export class Receiver {
       let answer: Answer | undefined;
       let problem = 'the connection was closed';
       const fail = () => resolve({ kind: 'failed', text: `${this.name} did not answer: ${problem}` });
-      // Report the failure at once, because a request that still waits for a proxy emits no `close`.
-      const giveUp = (reason: string) => {
-        problem = reason;
+      const request = this.#route.request({ method: 'POST', headers });
+      let timer = setTimeout(() => {
+        problem = `timed out after ${STATUS_MS_MAX / 1000} s`;
+        // Report the failure at once, because a request that still waits for a proxy emits no `close`.
         fail();
         request.destroy();
-      };
-      const request = this.#route.request({ method: 'POST', headers }, giveUp);
-      let timer = setTimeout(() => giveUp(`timed out after ${STATUS_MS_MAX / 1000} s`), STATUS_MS_MAX);
+      }, STATUS_MS_MAX);
       request.on('response', (response) => {
         answer = answerOf(this.name, response);
         // Report a failure at once, so that the back-off starts. Report a success only when the request has closed,

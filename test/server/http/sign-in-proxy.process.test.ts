@@ -49,6 +49,9 @@ it('reaches the provider through HTTPS_PROXY, and names a proxy that refuses or 
   expect(await begin()).toMatchObject(unavailable('with status 407'));
   proxy.onConnect = () => {};
   expect(await begin()).toMatchObject(unavailable('timeout after 5 s'));
+  proxy.onConnect = (socket) => socket.write('HTTP/1.1 200 OK\r\n\r\n');
+  expect(await begin()).toMatchObject(unavailable('timeout after 5 s'));
+  await expect.poll(() => proxy.connections.size).toBe(0);
 });
 
 it("checks the provider's certificate behind the proxy", async () => {

@@ -41,6 +41,7 @@ export function s3Environment(port: number): Record<string, string | undefined> 
     AWS_EC2_METADATA_DISABLED: 'true',
     AWS_CONFIG_FILE: '/dev/null',
     AWS_SHARED_CREDENTIALS_FILE: '/dev/null',
+    no_proxy: '*',
   };
 }
 

@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import type { IncomingHttpHeaders } from 'node:http';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Duplex } from 'node:stream';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { proxyFor } from '../../../src/lib/network/web-route.js';
 import { Receiver } from '../../../src/tools/forward/receiver.js';
 import { run } from '../../support/command-line.js';
@@ -55,12 +57,47 @@ it.each([407, 410])("does not take a proxy's status %i for the receiver's", asyn
   });
 });
 
-it('gives up on a proxy that hangs', async () => {
-  const { proxy, send } = await start('https');
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
-  proxy.onConnect = () => void vi.advanceTimersByTime(15_000);
-  expect((await send({ HTTPS_PROXY: proxy.host })).output).toContain('timed out after 15 s');
+it.each(['SSH-2.0-OpenSSH_9.2\r\n\r\n', 'hidden\r\nhidden\r\n\r\n', 'hidden', ''])(
+  'says that a proxy which answers %j opened no tunnel',
+  async (answer) => {
+    const { proxy, send } = await start('https');
+    proxy.onConnect = (socket) => socket.end(answer);
+    const { output } = await send({ HTTPS_PROXY: proxy.host });
+    expect(output).toContain('did not answer: the proxy opened no tunnel');
+    expect(output).not.toContain('hidden');
+  },
+);
+
+describe.each(['CONNECT', 'the TLS handshake'])('a proxy that is silent after %s', (stage) => {
+  /** Resolves when a message waits for the proxy. */
+  async function stall() {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { receiver, proxy } = await start('https');
+    const target = new Receiver(receiver.url, { RINGFOLD_WEBHOOK_SECRET: SECRET, HTTPS_PROXY: proxy.host });
+    onTestFinished(() => target.close());
+    const answer = target.post({ id: 'a', type: 'tagged', timestamp: new Date(0), data: {} });
+    const socket = await new Promise<Duplex>((resolve) => (proxy.onConnect = resolve));
+    if (stage !== 'CONNECT') {
+      socket.write('HTTP/1.1 200 OK\r\n\r\n');
+      await once(socket, 'data');
+    }
+    return { target, answer, closed: once(socket, 'close') };
+  }
+
+  it('loses its connection when the attempt is given up', async () => {
+    const { answer, closed } = await stall();
+    vi.advanceTimersByTime(15_000);
+    expect((await answer).text).toContain('timed out after 15 s');
+    await closed;
+  });
+
+  it('loses its connection when the receiver is closed', async () => {
+    const { target, answer, closed } = await stall();
+    target.close();
+    expect(await answer).toMatchObject({ kind: 'failed' });
+    await closed;
+  });
 });
 
 it.each<[string, string, boolean]>([

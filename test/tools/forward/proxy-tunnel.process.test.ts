@@ -1,7 +1,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
+import type { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { CERTIFICATES } from '../../support/certificates.js';
 import { TestProxy } from '../../support/web-proxy.js';
 import { SECRET, TestReceiver } from './test-receiver.js';
 
@@ -29,3 +31,24 @@ it("reaches an HTTPS receiver through HTTPS_PROXY, and checks the receiver's cer
   });
   expect(receiver.requests).toHaveLength(1);
 });
+
+it.each([
+  ['https', 'localhost', 'localhost'],
+  ['http', 'localhost', 'localhost'],
+  ['https', '127.0.0.1', false],
+] as const)(
+  'posts to an %s receiver through https://%s, which gets the name %s',
+  async (scheme, host, name) => {
+    const receiver = await new TestReceiver(scheme).listen();
+    const { certificate: cert, privateKey: key } = CERTIFICATES.node;
+    const proxy = await TestProxy.start(receiver.url, { cert, key });
+    const words = [join(ROOT, 'bin/ringfold.js'), 'forward', 'crm', '--url', receiver.url, '--test'];
+    const env = {
+      RINGFOLD_WEBHOOK_SECRET: SECRET,
+      [`${scheme}_proxy`]: `https://${proxy.host.replace('127.0.0.1', host)}`,
+      NODE_EXTRA_CA_CERTS: join(ROOT, 'test/support/certificates/authority.pem'),
+    };
+    expect((await promisify(execFile)(process.execPath, words, { env })).stdout).toContain('answered 204');
+    expect(proxy.requests.map(({ socket }) => (socket as TLSSocket).servername)).toEqual([name]);
+  },
+);

@@ -1,7 +1,9 @@
 import { S3Client } from '@aws-sdk/client-s3';
+import { defaultProvider } from '@aws-sdk/credential-provider-node';
 import { RingfoldError } from '../../../../core/errors.js';
 import { pause } from '../../pause.js';
 import { type S3Server, s3Error, type Transience, transienceOf } from './s3-failure.js';
+import { routedHandler } from './s3-routes.js';
 
 /**
  * @limit backup Attempts at one S3 request. The request fails, after about a minute in total. `AWS_MAX_ATTEMPTS`
@@ -43,6 +45,7 @@ export class S3Connection {
   /** Sends nothing yet. @throws INVALID_CONFIGURATION */
   static async open(stopped: AbortSignal, silenceMsMax = S3_SILENCE_MS_MAX): Promise<S3Connection> {
     const server = await configuredServer();
+    const requestHandler = routedHandler(server, silenceMsMax);
     const client = new S3Client({
       region: server.region,
       // A custom server seldom has a host name for each bucket.
@@ -52,14 +55,10 @@ export class S3Connection {
       responseChecksumValidation: 'WHEN_REQUIRED',
       expectContinueHeader: false,
       maxAttempts: 1,
-      requestHandler: {
-        connectionTimeout: silenceMsMax,
-        socketTimeout: silenceMsMax,
-        // Do not limit sockets, because a request could time out while it waits for one. The callers limit how many
-        // requests run at once.
-        httpAgent: { maxSockets: Number.POSITIVE_INFINITY },
-        httpsAgent: { maxSockets: Number.POSITIVE_INFINITY },
-      },
+      requestHandler,
+      // STS and SSO are reached like S3. The SDK asks the metadata services of instances and containers directly, as it
+      // must: a proxy would read the credentials, or answer with those of its own machine.
+      credentials: defaultProvider({ clientConfig: { requestHandler } }),
     });
     return new S3Connection(client, server, stopped);
   }

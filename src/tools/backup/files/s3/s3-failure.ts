@@ -1,4 +1,5 @@
 import { type ErrorCode, RingfoldError } from '../../../../core/errors.js';
+import { ProxyError } from '../../../../lib/network/web-route.js';
 import { shorten } from '../../../../lib/text/shorten.js';
 import { addressOf } from './s3-address.js';
 
@@ -15,6 +16,8 @@ export interface S3Server {
   /** The origin of a custom endpoint; undefined for AWS. */
   readonly endpoint: string | undefined;
   readonly region: string;
+  /** Names the proxy of the latest request, if it had one. */
+  proxyNote?: string;
 }
 
 /** The reasons for which another attempt may succeed. */
@@ -36,7 +39,7 @@ export function statusOf(thrown: unknown): number | undefined {
 export function transienceOf(thrown: unknown): Transience | undefined {
   const { name, code = '', $metadata } = thrown as Thrown;
   const status = statusOf(thrown) ?? 0;
-  if (UNREACHABLE.test(code)) return 'unreachable';
+  if (UNREACHABLE.test(code) || thrown instanceof ProxyError) return 'unreachable';
   if (DROPPED.test(code)) return 'dropped';
   if (name === 'TimeoutError' || code === 'ETIMEDOUT') return 'silent';
   if (THROTTLED.test(name) || status === 429) return 'throttled';
@@ -71,7 +74,7 @@ export function storeError(code: ErrorCode, location: string, text: string): Rin
 function explain(error: Thrown, bucket: string, server: S3Server, attempts: number): [ErrorCode, string] {
   const { name, code = '' } = error;
   const status = statusOf(error);
-  const store = server.endpoint ?? `AWS (${server.region})`;
+  const store = (server.endpoint ?? `AWS (${server.region})`) + (server.proxyNote ?? '');
   const tried = attempts > 1 ? `, ${attempts} attempts` : '';
   const transience = transienceOf(error);
   if (transience === 'throttled')
@@ -81,6 +84,11 @@ function explain(error: Thrown, bucket: string, server: S3Server, attempts: numb
     ];
   if (transience === 'failing')
     return ['STORAGE_FAILED', `${store} keeps failing (${answerOf(error)}${tried}). Try again later`];
+  if (error instanceof ProxyError)
+    return [
+      'STORAGE_FAILED',
+      `${store} cannot be reached (${error.message}${tried}). Check the proxy, or add the host to NO_PROXY`,
+    ];
   if (transience !== undefined) {
     const what = {
       unreachable: 'cannot be reached',
