@@ -7,6 +7,7 @@
  * Fastify routes the requests. It works on Node.js' own streams, which the feed needs for backpressure.
  */
 
+import { Readable } from 'node:stream';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { methodNameOf } from '../../api/call.js';
@@ -24,7 +25,7 @@ import { checkOrigin, hostCheck, PREFLIGHT_HEADERS } from './browser-guard.js';
 import { isConsoleFile, serveConsole } from './console-files.js';
 import type { HttpEnvironment } from './environment.js';
 import type { HttpRequest, Routes } from './http-request.js';
-import { jsonText } from './json-text.js';
+import { jsonParts, jsonText, SMALL_TEXT_BYTES } from './json-text.js';
 import { type Audience, openApiDocument } from './openapi.js';
 import type { Operation } from './operation.js';
 import { operationsOf } from './operations.js';
@@ -224,7 +225,11 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     reply.code(operation.status ?? 200);
     if (operation.answer === undefined) return '';
     reply.type(JSON_TYPE);
-    return `${jsonText(answer)}\n`;
+    if (sizeBytes < 2 * SMALL_TEXT_BYTES) return `${jsonText(answer)}\n`;
+    const parts = jsonParts('', answer, '\n');
+    const length = parts.reduce((sum, part) => sum + part.length, 0);
+    reply.header('content-length', length);
+    return Readable.from(parts);
   };
 }
 
@@ -281,7 +286,7 @@ function receiverOf(operation: Operation, environment: HttpEnvironment) {
  * @throws RESOURCE_EXHAUSTED
  */
 function holdAnswer(request: HttpRequest, answer: unknown, isRead: boolean): number {
-  // Node.js keeps the text as well as its bytes until all is sent.
+  // Until all is sent, Node.js keeps a text as well as its bytes, or the whole buffer that stored JSON lies in.
   const sizeBytes = 2 * answerSizeBytes(answer);
   if (isRead) request.hold(sizeBytes);
   else request.memory.addWorking(sizeBytes);

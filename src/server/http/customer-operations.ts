@@ -188,10 +188,10 @@ async function pageOf(
   for await (const batch of batches) {
     lastRevision ??= batch.lastRevision;
     for (const event of batch.events) {
-      if (events.length === limit || sizeBytes >= bytesMax)
+      sizeBytes += event.data.length + event.metadata.length;
+      if (events.length === limit || (events.length > 0 && sizeBytes > bytesMax))
         return { events: events.map(eventJson), lastRevision, nextPageToken: String(event.revision) };
       events.push(event);
-      sizeBytes += event.data.length + event.metadata.length;
     }
   }
   return { events: events.map(eventJson), lastRevision };

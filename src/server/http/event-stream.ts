@@ -7,16 +7,26 @@ import { onAbort } from '../../lib/async/on-abort.js';
 import { callerCancelled } from '../../ports/call-checks.js';
 import type { Cancel } from '../../ports/clock.js';
 import type { HttpEnvironment } from './environment.js';
-import { jsonText } from './json-text.js';
+import { jsonParts } from './json-text.js';
 import { KEEP_ALIVE_INTERVAL_MS } from './limits.js';
 import type { Call } from './operation.js';
 import { problemOf } from './problem.js';
 
+export type EventMessage = readonly Uint8Array[];
+
 /** One Server-Sent Event. Its JSON has no line ends, so a customer's text cannot begin another field. */
-export function eventMessage({ id, name, value }: { id?: string; name?: string; value: object }): string {
+export function eventMessage({
+  id,
+  name,
+  value,
+}: {
+  id?: string;
+  name?: string;
+  value: object;
+}): EventMessage {
   const nameLine = name === undefined ? '' : `event: ${name}\n`;
   const idLine = id === undefined ? '' : `id: ${id}\n`;
-  return `${nameLine}data: ${jsonText(value)}\n${idLine}\n`;
+  return jsonParts(`${nameLine}data: `, value, `\n${idLine}\n`);
 }
 
 /**
@@ -26,7 +36,7 @@ export function eventMessage({ id, name, value }: { id?: string; name?: string; 
 export async function sendEventStream(
   environment: HttpEnvironment,
   { reply, context, credentials, monitored }: Call,
-  open: (context: CallContext) => AsyncIterable<string>,
+  open: (context: CallContext) => AsyncIterable<EventMessage>,
 ): Promise<void> {
   const { gate, openCalls, logger } = environment;
   const ending = new AbortController();
@@ -40,7 +50,8 @@ export async function sendEventStream(
     for await (const message of open({ ...context, signal })) {
       signal.throwIfAborted();
       monitored?.respond();
-      if (!begun(reply).write(message)) await drained(environment, reply.raw, signal);
+      for (const part of message) begun(reply).write(part);
+      if (reply.raw.writableNeedDrain) await drained(environment, reply.raw, signal);
     }
     signal.throwIfAborted();
     begun(reply).end();
@@ -48,7 +59,7 @@ export async function sendEventStream(
     const reason: unknown = signal.aborted ? signal.reason : thrown;
     if (!reply.raw.headersSent) throw reason;
     if (reply.raw.writableNeedDrain) reply.raw.destroy();
-    else reply.raw.end(eventMessage({ name: 'problem', value: problemOf(reason, logger) }));
+    else reply.raw.end(Buffer.concat(eventMessage({ name: 'problem', value: problemOf(reason, logger) })));
   } finally {
     context.signal?.removeEventListener('abort', leave);
     for (const stop of stops) stop();

@@ -14,7 +14,7 @@ import { momentText } from '../../lib/time/moment.js';
 import { type LatestRequest, latestEvents } from '../../service/subscribe/latest-events.js';
 import { paced } from '../stream-pace.js';
 import type { HttpEnvironment } from './environment.js';
-import { eventMessage, sendEventStream } from './event-stream.js';
+import { type EventMessage, eventMessage, sendEventStream } from './event-stream.js';
 import { FeedIds } from './feed-ids.js';
 import { eventJson, jsonText } from './json-text.js';
 import { type Operation, operation } from './operation.js';
@@ -224,7 +224,7 @@ async function* messagesOf(
   steps: AsyncIterable<SubscriptionStep>,
   ids: FeedIds,
   { untilCaughtUp, limit }: FeedParameters,
-): AsyncIterable<string> {
+): AsyncIterable<EventMessage> {
   let remaining = limit;
   for await (const { removals = [], events, checkpoint, caughtUp } of steps) {
     const items = [...removals, ...events];

@@ -138,10 +138,10 @@ function listPersonEvents({ calls, limits }: HttpEnvironment): Operation {
           // The token names an event, because a count would shift with every append and link.
           hasBegun ||= tokenOf(event) === pageToken;
           if (!hasBegun) continue;
-          if (events.length === limit || sizeBytes >= limits.pageBytesMax)
+          sizeBytes += event.data.length + event.metadata.length;
+          if (events.length === limit || (events.length > 0 && sizeBytes > limits.pageBytesMax))
             return { events: events.map(eventJson), nextPageToken: tokenOf(event) };
           events.push(event);
-          sizeBytes += event.data.length + event.metadata.length;
         }
       if (!hasBegun)
         throw invalid('the pageToken names no event of this person any more: begin with the first page');

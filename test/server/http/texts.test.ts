@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { printable } from '../../../src/lib/text/printable.js';
-import { jsonText } from '../../../src/server/http/json-text.js';
+import { jsonParts, jsonText, SMALL_TEXT_BYTES, StoredJson } from '../../../src/server/http/json-text.js';
 import { operation } from '../../../src/server/http/operation.js';
 import { readParameters } from '../../../src/server/http/request-input.js';
 
@@ -14,6 +14,31 @@ it('writes an answer as JSON.stringify does', async () => {
       expect(jsonText(answer)).toBe(printable(JSON.stringify(answer)));
     }),
   );
+});
+
+/** A JSON string that has `middle` at this offset. */
+function largeJson(offset: number, middle: string | Buffer): Buffer {
+  const parts = ['"'.padEnd(offset, 'a'), middle, '"'.padStart(SMALL_TEXT_BYTES, 'z')];
+  return Buffer.concat(parts.map((part) => Buffer.from(part)));
+}
+
+it.each(['a', 'é', '😀', '\n', '\x7f', '\u009b', '\u202e', Buffer.of(0xff)])(
+  'writes the same answer in parts, wherever stored JSON has %j',
+  (middle) => {
+    for (let offset = SMALL_TEXT_BYTES - 4; offset <= SMALL_TEXT_BYTES + 4; offset++) {
+      const stored = [largeJson(offset, middle), Buffer.from('[\n]'), largeJson(1, 'b')];
+      const answer = { id: 'a\n\u202e', items: stored.map((bytes) => new StoredJson(bytes)) };
+      const written = Buffer.concat(jsonParts('data: ', answer, '\n\n'));
+      expect(written.equals(Buffer.from(`data: ${jsonText(answer)}\n\n`)), `at ${offset}`).toBe(true);
+    }
+  },
+);
+
+it('copies large stored JSON only if it would keep a much larger buffer alive', () => {
+  const isCopied = (bytes: Buffer) => !jsonParts('', [new StoredJson(bytes)], '').includes(bytes);
+  const whole = largeJson(SMALL_TEXT_BYTES - 1, '😀');
+  expect(isCopied(whole)).toBe(false);
+  expect(isCopied(Buffer.concat([whole, whole, whole]).subarray(0, whole.length))).toBe(true);
 });
 
 it('reads a query as URLSearchParams does, but refuses what is not UTF-8', async () => {
