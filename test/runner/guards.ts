@@ -39,6 +39,7 @@ export const GUARANTEES: Guards = {
   'Retries are safe': [
     ['contract/append', 'gets the first answer again and writes nothing'],
     ['contract/reused-append-ids', 'answers its retry'],
+    ['client/unknown-outcomes', 'is not denied by'],
     ['engines/postgres/tenures', 'is stored once if its commit has landed'],
     ['tools/import/lost-answers', 'counts orders, refunds and corrections'],
     SIMULATION,
