@@ -6,7 +6,8 @@ from uuid import UUID
 from ._errors import RingfoldError
 
 _UNCERTAIN = frozenset(
-    "UNAVAILABLE STORAGE_FULL STORAGE_FAILED STORAGE_DAMAGED DEADLINE_EXCEEDED CANCELLED CLOSED INTERNAL".split()
+    {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "CLOSED", "INTERNAL"}
+    | {"STORAGE_FULL", "STORAGE_FAILED", "STORAGE_DAMAGED"}
 )
 _VERDICTS = re.compile(r"; nothing was (?:stored|done)|\. The outcome is unknown\.|\.$")
 
@@ -16,7 +17,7 @@ def may_have_run(error: RingfoldError) -> bool:
 
 
 def final_error(last: RingfoldError, doubt: RingfoldError | None, append_id: bytes) -> RingfoldError:
-    """`doubt` is the failure of the latest attempt that may have run. That attempt may still be on its way."""
+    """`doubt` is the failure of the latest attempt that may have run, or may still run."""
     if doubt is None or _excludes_all_attempts(last):
         return last
     if last.code in _UNCERTAIN:
@@ -34,7 +35,7 @@ def final_error(last: RingfoldError, doubt: RingfoldError | None, append_id: byt
 
 
 def _excludes_all_attempts(error: RingfoldError) -> bool:
-    """The owner has looked the append id up, the id stays taken, and a revision or version never goes back."""
+    """The owner has looked the id up. It stays taken, and a revision or version never goes back."""
     if error.code != "REVISION_CONFLICT":
         return error.code == "APPEND_ID_REUSED"
     actual = error.details.get("actualRevision", error.details.get("actualVersion", ""))
