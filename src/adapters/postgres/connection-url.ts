@@ -83,7 +83,6 @@ const UNSUPPORTED_VARIABLES: Readonly<Record<string, readonly string[]>> = {
 };
 
 const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'];
-const IS_WINDOWS = process.platform === 'win32';
 const DEFAULT_PORT = 5432;
 const CONNECT_TIMEOUT_MS = 3000;
 const KEEP_ALIVE_SECONDS = '10';
@@ -119,7 +118,10 @@ export function connectionSettings(url: string, environment: Environment): Conne
     user,
     password: given.password,
     passwordFile:
-      environment.PGPASSFILE || (IS_WINDOWS ? defaultFile('pgpass.conf') : join(homedir(), '.pgpass')),
+      environment.PGPASSFILE ||
+      (process.platform === 'win32'
+        ? join(environment.APPDATA ?? '', 'postgresql', 'pgpass.conf')
+        : join(homedir(), '.pgpass')),
     database: given.dbname ?? user,
     applicationName: given.application_name ?? 'ringfold',
     options: given.options,
@@ -255,9 +257,7 @@ function fileOf(parameter: Parameter, path: string | undefined, defaultName: str
 }
 
 function defaultFile(name: string): string {
-  return IS_WINDOWS
-    ? join(process.env.APPDATA ?? '', 'postgresql', name)
-    : join(homedir(), '.postgresql', name);
+  return join(homedir(), '.postgresql', name);
 }
 
 function decoded(text: string): string {
