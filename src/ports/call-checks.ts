@@ -3,7 +3,7 @@ import { RingfoldError } from '../core/errors.js';
 import { NOT_DONE } from '../core/write-outcome.js';
 import type { Clock } from './clock.js';
 
-type Cancellable = Pick<CallContext, 'signal' | 'isCancelled'>;
+type Cancellable = Pick<CallContext, 'signal' | 'isCancelled' | 'cancellation'>;
 
 /**
  * Call before each step of a long call.
@@ -16,17 +16,20 @@ export function checkStillWanted(
 ): void {
   if (stopping?.aborted) throw nodeIsStopping();
   if (isCancelled(context)) throw callerCancelled();
-  if (clock.monotonicMs() >= context.deadlineMs)
-    throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before it was done');
+  if (clock.monotonicMs() >= context.deadlineMs) throw deadlinePassed();
 }
 
 /** Reads `signal` only if it must, because some contexts create theirs on demand. */
 export function isCancelled(context: Cancellable): boolean {
-  return context.isCancelled ?? context.signal?.aborted ?? false;
+  return context.isCancelled ?? (context.cancellation ?? context.signal)?.aborted ?? false;
 }
 
 export function callerCancelled(): RingfoldError {
   return new RingfoldError('CANCELLED', 'the caller cancelled');
+}
+
+export function deadlinePassed(): RingfoldError {
+  return new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before it was done');
 }
 
 export function nodeIsStopping(): RingfoldError {

@@ -6,7 +6,7 @@
  * Work that does not yield delays every lookup, and can cost a leader its partitions. So every loop over a caller's
  * list, a store's page or a history must yield. It yields by time, because a count of items says little about time. The
  * budget is shared, because separate allowances would add up. A call runs at once for its first millisecond, so short
- * work does not queue behind long work.
+ * work does not queue behind long work. A burst of new calls starts in steps, because those milliseconds add up.
  *
  * Some work cannot yield: one event's fold, one entry's `apply`, filling and publishing a batch, and parsing or
  * encoding one message. Each has a limit, and the log names the work behind a long turn.
@@ -22,6 +22,10 @@
 const BUDGET_MS_MIN = 2;
 /** Time for long calls and background work in one turn of the event loop. The rest waits for later turns. */
 const BUDGET_MS_MAX = 5;
+/** Time for starting new calls in one turn of the event loop. Further calls start in steps (`CallStarts`). */
+const STARTS_MS_MAX = 15;
+/** That time is measured only from every so many calls on, so that a lone call does not pay for it. */
+const UNMEASURED_STARTS = 16;
 /** Shorter work is not recorded, because it cannot explain a long turn. */
 const RECORDED_MS_MIN = 1;
 
@@ -69,6 +73,8 @@ export class Scheduler {
   /** The charge of the last lane that was chosen. A lane that was idle starts here, and so has saved nothing up. */
   #chargedMsMin = 0;
   #spentMs = new Map<string, number>();
+  #startCount = 0;
+  #startsEndAtMs = 0;
 
   constructor(loop: EventLoop) {
     this.#loop = loop;
@@ -106,6 +112,17 @@ export class Scheduler {
       this.#waiting.push(lane);
     }
     if (!this.#isTurnPlanned) this.#planTurn(this.workMs());
+  }
+
+  /** Counts a new call, and returns whether this turn has time to start it. */
+  admitCall(): boolean {
+    if (++this.#startCount < UNMEASURED_STARTS) return true;
+    if (this.#startCount > UNMEASURED_STARTS) return this.workMs() < this.#startsEndAtMs;
+    this.#startsEndAtMs = this.workMs() + STARTS_MS_MAX;
+    this.#loop.defer(() => {
+      this.#startCount = 0;
+    });
+    return true;
   }
 
   /** Gives the background work of this name a larger share, until `awaited` settles. */

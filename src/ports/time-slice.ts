@@ -51,10 +51,13 @@ export class TimeSlice {
    * @throws CANCELLED, DEADLINE_EXCEEDED when nobody waits for the work any more
    */
   next(): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.#context !== undefined) checkStillWanted(this.#context, this.#clock);
+    const context = this.#context;
+    const step = new Promise<void>((resolve) => {
+      if (context !== undefined) checkStillWanted(context, this.#clock);
       this.later(resolve);
     });
+    // Check again after the wait, during which the caller may go.
+    return context === undefined ? step : step.then(() => checkStillWanted(context, this.#clock));
   }
 
   /** As `next`, with a callback that must not throw. */

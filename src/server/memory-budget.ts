@@ -15,11 +15,13 @@
  * - The answer to a change is always sent, so that `RESOURCE_EXHAUSTED` still means that nothing was done.
  * - A request is counted by its bytes, and is decoded only after its caller is admitted.
  */
+
 import { getHeapStatistics } from 'node:v8';
 import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { Semaphore } from '../lib/async/semaphore.js';
 import { callerCancelled } from '../ports/call-checks.js';
+import { CallStarts } from '../ports/call-starts.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 
@@ -109,7 +111,7 @@ export class MemoryBudget {
   }
 
   connect(transport: Transport): ConnectionMemory {
-    const connection = new ConnectionMemory(this, transport);
+    const connection = new ConnectionMemory(this, transport, new CallStarts(this.clock));
     this.connections.add(connection);
     return connection;
   }
@@ -191,6 +193,7 @@ export class MemoryBudget {
 export class ConnectionMemory implements AnswerRoom {
   readonly transport: Transport;
   readonly budget: MemoryBudget;
+  readonly starts: CallStarts;
   readonly folds = new Semaphore(LONG_FOLDS_MAX);
   private readonly own = new Usage();
   private readonly all: Usage;
@@ -207,7 +210,8 @@ export class ConnectionMemory implements AnswerRoom {
   #refusedBytes = 0;
   private wasRefusedInTurn = false;
 
-  constructor(budget: MemoryBudget, transport: Transport) {
+  constructor(budget: MemoryBudget, transport: Transport, starts: CallStarts) {
+    this.starts = starts;
     this.budget = budget;
     this.all = budget.usage;
     this.transport = transport;

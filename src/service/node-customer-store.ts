@@ -48,9 +48,9 @@ import { checkAppends } from '../partition/write/check-appends.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
 import { IncomingWrite, meetsStages } from '../partition/write/write-for-stages.js';
 import { checkStillWanted } from '../ports/call-checks.js';
+import { CallEnd } from '../ports/call-end.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
-import { CallEnd } from './call-end.js';
 import { Intake, type IntakeNumbers } from './intake/intake.js';
 import type { PartitionDirectory } from './partition-directory.js';
 import { APPEND, CustomerPartitions, REMOVE, WRITE } from './routing/customer-partitions.js';
@@ -181,7 +181,7 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
 
   async *read(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
-    for await (const batch of partition.reads.read(this.placed(request, partition), hash, context.trace)) {
+    for await (const batch of partition.reads.read(this.placed(request, partition), hash, context)) {
       checkStillWanted(context, this.options.clock);
       yield batch;
     }

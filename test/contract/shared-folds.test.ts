@@ -3,6 +3,7 @@ import { afterPromises, systemClock } from '../../src/adapters/system-clock.js';
 import type { CallContext, GetRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
+import { Semaphore } from '../../src/lib/async/semaphore.js';
 import { NO_BYTES, parseJsonBytes } from '../../src/lib/binary/bytes.js';
 import { type Lane, Scheduler } from '../../src/ports/scheduler.js';
 import type { RingfoldNode } from '../../src/service/node.js';
@@ -227,5 +228,35 @@ onEmbeddedEngine(() => {
     scheduler.release();
     await expect(early).rejects.toMatchObject({ code: 'UNAVAILABLE' });
     expect(foldedCount).toBe(heldCount);
+  });
+});
+
+const PAST = { asOf: { kind: 'revision', revision: EVENTS - 2 } } as const;
+
+it('a fold of a past state ends with its caller, in the middle of a commit', async () => {
+  await expect(lookUp({ signal: abortedAfter(110) }, PAST)).rejects.toMatchObject({ code: 'CANCELLED' });
+  await waitUntil(() => !scheduler.isBusy);
+  expect(foldedCount).toBeLessThan(2 * EVENTS_PER_APPEND);
+});
+
+onEmbeddedEngine(() => {
+  it("lookups leave the queue of their connection's folds when their callers go, and fold nothing", async () => {
+    const room = { folds: new Semaphore(1), check() {}, claim() {} };
+    const held = scheduler.holdAfter(200);
+    const first = lookUp({ room }, PAST);
+    await held;
+    const caller = new AbortController();
+    const cancelled = lookUp({ room, signal: caller.signal }, PAST);
+    const expired = lookUp({ room, deadlineMs: monotonicMs() + 5 }, PAST);
+    caller.abort();
+    expect(await Promise.allSettled([cancelled, expired])).toMatchObject([
+      { reason: { code: 'CANCELLED' } },
+      { reason: { code: 'DEADLINE_EXCEEDED' } },
+    ]);
+
+    scheduler.release();
+    await first;
+    await waitUntil(() => room.folds.isIdle && !scheduler.isBusy);
+    expect(foldedCount).toBe(EVENTS - 1);
   });
 });

@@ -12,6 +12,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { counted } from '../../lib/text/printable.js';
+import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Readings } from '../base/reading/readings.js';
@@ -39,7 +40,10 @@ export class AccessReports implements Composite<CustomerRequest, AccessReport> {
 
   /** Builds the report. The document is empty if there is no such person. */
   compose(calls: Calls, { customerId }: CustomerRequest, context: CallContext): Promise<AccessReport> {
-    return this.#building.run(() => this.#build(calls, customerId, new InnerContext(context)));
+    return this.#building.run(
+      () => this.#build(calls, customerId, new InnerContext(context)),
+      watchCaller(context, this.#parts.clock),
+    );
   }
 
   async #build(calls: Calls, customerId: string, context: CallContext): Promise<AccessReport> {

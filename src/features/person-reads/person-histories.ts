@@ -36,6 +36,7 @@ import { traceFold } from '../../lib/async/request-trace.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { HEAP_SHARE_BYTES } from '../../lib/system/heap-budget.js';
+import { watchCaller } from '../../ports/call-end.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../base/ledger-loader.js';
 import type { Reading } from '../base/reading/reading.js';
@@ -204,8 +205,13 @@ export class PersonHistories {
   }
 
   /** Runs work that loads these streams' sales into memory. Work on long streams runs one at a time. */
-  inTurn<Result>(heads: ReadonlyMap<string, Head>, work: () => Promise<Result>): Promise<Result> {
-    return eventCountOf(heads.values()) <= SHORT_READ_EVENTS_MAX ? work() : this.#longPermit.run(work);
+  inTurn<Result>(
+    heads: ReadonlyMap<string, Head>,
+    reading: Reading,
+    work: () => Promise<Result>,
+  ): Promise<Result> {
+    if (eventCountOf(heads.values()) <= SHORT_READ_EVENTS_MAX) return work();
+    return this.#longPermit.run(work, watchCaller(reading, this.#services.clock));
   }
 
   /** Visits the sales of one or more customers. Call it within `inTurn`. */
@@ -293,6 +299,7 @@ export class PersonHistories {
     if (await isTruncated(grown, aggregate, reading)) return undefined;
     const closedIds = [...fold.closedIds.filter((id) => !grown.has(id)), ...closedIdsOf(grown, aggregate)];
     if (isClosed(customers, closedIds) !== isClosed(customers, fold.closedIds)) return undefined;
+    const watch = watchCaller(reading, this.#services.clock);
     return await this.#permits.run(async () => {
       const request = { customers: ranges, aggregateType: aggregate.type };
       const added = await MergedHistory.ifShort(this.#services.clock, request, reading);
@@ -300,7 +307,7 @@ export class PersonHistories {
       const counted = await countedOf(added, customers, closedIds, aggregate);
       const { state, ...merge } = await foldPerson(counted, aggregate, reading.trace, fold);
       return { ...earlier, state, merge: { ...merge, heads, closedIds } };
-    });
+    }, watch);
   }
 
   /** @param reuse returns the result if another call has produced it while this one waited */
@@ -311,13 +318,15 @@ export class PersonHistories {
     reuse?: () => Promise<Result | undefined>,
   ): Promise<Result> {
     const { clock } = this.#services;
+    const watch = watchCaller(reading, clock);
     const done = await this.#permits.run(async () => {
       const history = await MergedHistory.ifShort(clock, request, reading);
       return history && { result: await work(history) };
-    });
+    }, watch);
     if (done !== undefined) return done.result;
     return await this.#longPermit.run(
       async () => (await reuse?.()) ?? (await work(await MergedHistory.paged(clock, request, reading))),
+      watch,
     );
   }
 }

@@ -18,6 +18,7 @@ import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import type { Withdrawal } from '../../core/shop/suppression.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
+import { watchCaller } from '../../ports/call-end.js';
 import { InnerContext } from '../base/reserved-streams.js';
 import { isConsentMark, Marks } from '../identity/sale-marks.js';
 import type { IdentityServices } from '../identity/services.js';
@@ -91,6 +92,8 @@ export class ConsentCheck implements WriteCheck {
     const mayMeetAnswers = withdrawnAtMs.length > 0 || (!written.beganStream && events.some(isDatedAnswer));
     const isDue = mayMeetAnswers || this.#mayDisproveLink(written);
     const appended = { customerId, isImported, withdrawnAtMs, range };
+    // A call that leaves the queue marks the customer, and a job does its check.
+    const watch = watchCaller(context, this.#people.services.clock);
     const doubts = await this.#profiles.reconciler.orMark(appended, context, (begin) =>
       this.#checks.run(async () => {
         const limited = begin();
@@ -99,7 +102,7 @@ export class ConsentCheck implements WriteCheck {
         const found = isChecked ? await this.#check(appended, limited) : [];
         if (mayClaim) await claimOwnAddress(this.#people, appended, limited);
         return found;
-      }),
+      }, watch),
     );
     return doubts ? noticeWarnings(doubts) : fieldWarning('consents-unfinished', ['consents']);
   }

@@ -69,7 +69,7 @@ async function listOf({ people }: SalesParts, person: LinkedCustomers, pageToken
   };
   const build = async (part: Reading): Promise<PersonList> => {
     const heads = await part.heads(person.customers, CUSTOMER);
-    return await people.histories.inTurn(heads, async () => {
+    return await people.histories.inTurn(heads, part, async () => {
       const built = await part.cached(how);
       if (built !== undefined) return built;
       const builder = new OrderListBuilder();

@@ -5,6 +5,7 @@ import { MARKS_AGGREGATE } from '../../core/reserved-names.js';
 import type { NamedHolder } from '../../core/shop/sales/buyer-names.js';
 import { areReady } from '../../lib/async/reply.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
+import { watchCaller } from '../../ports/call-end.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { CustomerLocks } from '../base/admission/customer-locks.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../base/ledger-loader.js';
@@ -89,7 +90,7 @@ export class StreamLedgers {
     try {
       await (head.lastRevision - fromRevision < SHORT_READ_EVENTS_MAX
         ? extend()
-        : this.#longRead.run(extend));
+        : this.#longRead.run(extend, watchCaller(reading, this.#parts.clock)));
       loaded.marksRevision = (await reading.glanceAt([loaded], MARKS_AGGREGATE)).get(
         customerId,
       )?.lastRevision;

@@ -452,7 +452,7 @@ export class ReadingFacts implements PersonFacts {
       const heads = await reading.heads(customers, 'customer');
       const asOf = await this.#asOfFor('customer');
       await this.budget.spend(eventCountOf(heads.values()));
-      await histories.inTurn(heads, () =>
+      await histories.inTurn(heads, reading, () =>
         histories.visitSales(customers, (view) => sales.add(view), reading, asOf),
       );
       return sales;

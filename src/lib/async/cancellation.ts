@@ -5,6 +5,9 @@ export interface CancelSignal {
   removeEventListener(type: 'abort', listener: () => void): void;
 }
 
+/** The default reason of an abort, made once, because its stack trace costs more than the abort. */
+export const ABORTED: unknown = AbortSignal.abort().reason;
+
 /** Whether a call was cancelled. The signal is created only on request, because it costs more than many calls do. */
 export class Cancellation implements CancelSignal {
   private controller: AbortController | undefined;
@@ -17,7 +20,7 @@ export class Cancellation implements CancelSignal {
 
   get signal(): AbortSignal {
     this.controller ??= new AbortController();
-    if (this.isDone) this.controller.abort();
+    if (this.isDone) this.controller.abort(ABORTED);
     return this.controller.signal;
   }
 
@@ -38,7 +41,7 @@ export class Cancellation implements CancelSignal {
   cancel(): void {
     if (this.isDone) return;
     this.isDone = true;
-    this.controller?.abort();
+    this.controller?.abort(ABORTED);
     for (const listener of this.listeners?.splice(0) ?? []) listener();
   }
 }

@@ -1,19 +1,24 @@
+import { ChurningMap } from '../collections/churning-map.js';
+import { Semaphore } from './semaphore.js';
+import type { CallerWatch } from './waiting-line.js';
+
 /** Runs the tasks of each key one after the other, in the order of their arrival. */
 export class KeyedQueue {
-  readonly #lastTasks = new Map<string, Promise<unknown>>();
+  readonly #locks = new ChurningMap<string, Semaphore>();
 
   /** Whether a task of this key runs or waits. */
   isBusy(key: string): boolean {
-    return this.#lastTasks.has(key);
+    return this.#locks.size > 0 && this.#locks.has(key);
   }
 
-  async run<Result>(key: string, task: () => Promise<Result>): Promise<Result> {
-    const result = this.#lastTasks.get(key)?.then(task, task) ?? task();
-    this.#lastTasks.set(key, result);
+  /** As `Semaphore.run`. */
+  async run<Result>(key: string, task: () => Promise<Result>, watch?: CallerWatch): Promise<Result> {
+    const lock = this.#locks.get(key) ?? new Semaphore(1);
+    this.#locks.set(key, lock);
     try {
-      return await result;
+      return await lock.run(task, watch);
     } finally {
-      if (this.#lastTasks.get(key) === result) this.#lastTasks.delete(key);
+      if (lock.isIdle && this.#locks.get(key) === lock) this.#locks.delete(key);
     }
   }
 }

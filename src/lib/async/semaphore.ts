@@ -1,8 +1,10 @@
+import { type CallerWatch, WaitingLine } from './waiting-line.js';
+
 /** Lets at most `permits` tasks run at once; the others wait in order. */
 export class Semaphore {
   private readonly permits: number;
   private free: number;
-  private readonly waiting: (() => void)[] = [];
+  private readonly waiting = new WaitingLine();
 
   constructor(permits: number) {
     this.permits = permits;
@@ -17,13 +19,14 @@ export class Semaphore {
     return this.free === 0;
   }
 
-  async run<Result>(task: () => Promise<Result>): Promise<Result> {
+  /** @param watch ends the wait, but not a task that has started. Pass it if a call waits here. */
+  async run<Result>(task: () => Promise<Result>, watch?: CallerWatch): Promise<Result> {
     if (this.free > 0) this.free--;
-    else await new Promise<void>((resolve) => this.waiting.push(resolve));
+    else await this.waiting.wait(watch);
     try {
       return await task();
     } finally {
-      const next = this.waiting.shift();
+      const next = this.waiting.takeFirst();
       // The permit is handed on; it becomes free only when nobody waits for it.
       if (next === undefined) this.free++;
       else next();

@@ -33,7 +33,10 @@ import { type FoldedState, headOf } from '../../core/stream/records.js';
 import type { MarkedPosition } from '../../core/stream/term-marks.js';
 import { andThen } from '../../lib/async/reply.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
+import { checkStillWanted } from '../../ports/call-checks.js';
+import { watchCaller } from '../../ports/call-end.js';
 import type { RowHold } from '../../ports/remote-rows.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { customerStates } from '../consumers/customer-states.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
@@ -130,9 +133,11 @@ export class CustomerReads {
   async *read(
     request: PlacedRead<ReadRequest>,
     hash: number,
-    trace?: RequestTrace,
+    context?: CallContext,
   ): AsyncIterable<ReadBatch> {
     const { copy, newest, model } = this;
+    const trace = context?.trace;
+    const slice = new TimeSlice(copy.clock, 'read', context);
     const loading = this.#preload(hash, trace, (hold) => {
       const address = customerAddress('', request.customerId, hash);
       const head =
@@ -146,7 +151,7 @@ export class CustomerReads {
       const head = headOf(await withRows(copy, () => copy.customer(address)), request.aggregateType);
       // Stored events need no model. Without any, an unknown aggregate is probably misspelt.
       if (head === undefined) return void model.aggregate(request.aggregateType);
-      for await (const { events, lastRevision } of readStream(copy, address, head, request))
+      for await (const { events, lastRevision } of readStream(copy, address, head, request, slice))
         yield { events: request.asStored ? events : events.map(newest), lastRevision };
     });
   }
@@ -280,7 +285,8 @@ export class CustomerReads {
     const { head, fromRevision, target } = rest;
     const limit = target.lastRevision - fromRevision + 1;
     const read = { ...request, direction: 'forwards', fromRevision, limit } as const;
-    for await (const { events, lastRevision } of readStream(this.copy, address, head, read)) {
+    const slice = new TimeSlice(this.copy.clock, 'read');
+    for await (const { events, lastRevision } of readStream(this.copy, address, head, read, slice)) {
       const lateAt = events.findIndex(({ recordedAtMs }) => recordedAtMs > target.recordedAtMsMax);
       yield { events: lateAt === -1 ? events : events.slice(0, lateAt), lastRevision };
       if (lateAt !== -1) return;
@@ -383,10 +389,11 @@ export class CustomerReads {
       return folds !== undefined && result instanceof Promise ? folds.run(() => result) : result;
     }
     const scope = new PartitionScope(this.copy);
-    return folds.run(async () => {
+    const foldInTurn = async () => {
       await scope.nextSlice();
       return await this.fold(request, aggregate, hash, context);
-    });
+    };
+    return folds.run(foldInTurn, watchCaller(context!, this.copy.clock));
   }
 
   private fold(
@@ -396,6 +403,8 @@ export class CustomerReads {
     context: ReadContext | undefined,
   ): GetResult | Promise<GetResult> {
     const { customerId, asOf } = request;
+    // A port's caller may have gone while the lookup waited for its start, a barrier or its turn.
+    if (context?.room !== undefined) checkStillWanted(context, this.copy.clock);
     context?.room?.check();
     const found = this.copy.guard(() =>
       this.lookups.find(customerAddress('', customerId, hash), aggregate, asOf, context),

@@ -18,6 +18,7 @@ import { traceFold } from '../../lib/async/request-trace.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
+import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { messageSizeBytes } from './message-size.js';
@@ -48,7 +49,7 @@ export async function explainValue(
   context: CallContext,
 ): Promise<Explanation> {
   const revision = await lastRevision(store, request, hash);
-  return await explanations.run(async () => {
+  const explain = async () => {
     const slices = new TimeSlice(clock, 'explain', context);
     const { events, folded } = await history(store, request, hash, revision, slices);
     const initial = await stateBefore(store, request, hash, events);
@@ -66,7 +67,8 @@ export async function explainValue(
       events: behind,
       revision,
     };
-  });
+  };
+  return await explanations.run(explain, watchCaller(context, clock));
 }
 
 async function lastRevision(store: ExplainedStore, request: ExplainRequest, hash: number): Promise<number> {

@@ -12,7 +12,7 @@ import type { CustomerAddress } from '../rows/keys.js';
 import type { FoldProgress, StreamFold } from './stream-fold.js';
 
 /** The call that a lookup serves. A lookup without one waits until its fold ends. */
-export type Caller = Pick<CallContext, 'deadlineMs' | 'signal' | 'isCancelled' | 'trace'>;
+export type Caller = Pick<CallContext, 'deadlineMs' | 'signal' | 'isCancelled' | 'cancellation' | 'trace'>;
 
 interface Waiter<Answer> {
   readonly lastRevision: number;
@@ -71,13 +71,14 @@ export class LongFold<Answer> {
   }
 
   /**
-   * Rejects the lookups whose callers have gone, and folds for the first that is left. If none is left, it only
-   * finishes the current commit, because a later fold cannot start inside one.
+   * Rejects the lookups whose callers have gone, and folds for the first that is left. If none is left, a fold
+   * whose state is kept finishes the current commit, because a later fold cannot start inside one.
    */
-  advance(): FoldProgress {
+  advance(isStateKept: boolean): FoldProgress {
     const { fold } = this;
     this.#waiters = this.#waiters.filter((waiter) => this.#keepIfWanted(waiter));
     const [first] = this.#waiters;
+    if (first === undefined && !isStateKept) return 'done';
     fold.continueTo(first?.lastRevision ?? fold.commitEndRevision, first?.trace);
     first?.trace?.begin('reading');
     try {

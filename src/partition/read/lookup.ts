@@ -300,7 +300,7 @@ export class Lookups {
     else if (long.isRedacted) long.answerAll('redacted');
     else if (isMissing) throw missingCommit(address, aggregate, fold.nextRevision);
     else {
-      const progress = long.advance();
+      const progress = long.advance(asOf === undefined);
       if (progress !== 'done') return progress;
       if (long.isAwaited) long.answerFirst(this.finish(address, aggregate, fold, long.head, asOf, head));
       else if (asOf === undefined) this.#keepProgress(fold, head);

@@ -4,6 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { ByteRange, Row } from '../../ports/storage.js';
+import type { TimeSlice } from '../../ports/time-slice.js';
 import { notRetained, stateBefore } from '../retention/truncated-states.js';
 import { type CustomerAddress, parseStreamKey } from '../rows/keys.js';
 import { withRows } from '../rows/prefetch-rows.js';
@@ -15,6 +16,8 @@ import { recordedEvent } from './recorded-event.js';
 const ROWS_PER_BATCH = 128;
 const ROWS_PER_READ = 16;
 const BATCH_BYTES_MAX = 256 * 1024;
+/** Rows of this size can hold hundreds of events, so a call decodes them in a step of the scheduler. */
+const STEP_BYTES_MIN = 4 * 1024;
 /** A read of up to this many events from the start of a commit needs no scan. */
 const KEYED_EVENTS_MAX = 64;
 
@@ -22,6 +25,7 @@ const KEYED_EVENTS_MAX = 64;
  * The events of one stream in batches, as of the call: what is appended later is not sent. No iterator is held between
  * batches.
  *
+ * @param slice the time of the call that reads
  * @throws INVALID_ARGUMENT for a revision that was not retained, CUSTOMER_REMOVED when the stream is removed or
  * truncated meanwhile, STORAGE_DAMAGED when a commit is missing
  */
@@ -30,6 +34,7 @@ export async function* readStream(
   address: CustomerAddress,
   head: StreamHead,
   request: ReadRequest,
+  slice?: TimeSlice,
 ): AsyncGenerator<ReadBatch> {
   await withRows(source, () => checkRetained(source, address, head, request));
   const reverse = request.direction === 'backwards';
@@ -40,14 +45,16 @@ export async function* readStream(
   let rowsMax = ROWS_PER_BATCH;
   while (left > 0 && next >= head.firstRevision && next <= head.lastRevision) {
     const [low, high] = revisionsFrom(next, left, reverse, head);
-    let events = keyedEvents(source, address, head, low, high);
+    const keyed = keyedEvents(source, address, head, low, high);
+    let events: Iterable<RecordedEvent> | undefined = reverse ? keyed?.reverse() : keyed;
     if (events === undefined) {
       const range = await rangeFrom(source, address, head, next, reverse);
       const rows = await readRows(source, range, reverse, Math.min(left, rowsMax));
+      if (slice !== undefined && sizeBytesOf(rows) >= STEP_BYTES_MIN) await slice.next();
       events = eventsOf(rows, next, reverse);
       rowsMax = rowsPerBatchLike(rows);
-    } else if (reverse) events.reverse();
-    const batch = firstOf(events.slice(0, left));
+    }
+    const batch = firstOf(events, left);
     await withRows(source, () => checkNoGap(batch, next, source, address, head, reverse));
     yield { events: batch, lastRevision };
     left -= batch.length;
@@ -233,25 +240,27 @@ function rowsPerBatchLike(rows: readonly Row[]): number {
   return Math.min(ROWS_PER_BATCH, Math.ceil((BATCH_BYTES_MAX * rows.length) / (sizeBytesOf(rows) || 1)));
 }
 
-function eventsOf(rows: readonly Row[], next: number, reverse: boolean): RecordedEvent[] {
-  const events = rows.flatMap((row) => {
+/** Decodes each row only when its events are needed, because small events fill a message with a few of the rows. */
+function* eventsOf(rows: readonly Row[], next: number, reverse: boolean): Iterable<RecordedEvent> {
+  for (const row of rows) {
     const { customerId, aggregateType, firstRevision } = parseStreamKey(row.key)!;
     const commit = decodeCommit(row.value);
     const placed = { customerId, aggregateType, firstRevision, commit };
-    const ofCommit = commit.events.map((_, at) => recordedEvent(placed, at));
-    return reverse ? ofCommit.reverse() : ofCommit;
-  });
-  return events.filter(({ revision }) => (reverse ? revision <= next : revision >= next));
+    const events = commit.events.map((_, at) => recordedEvent(placed, at));
+    if (reverse) events.reverse();
+    yield* events.filter(({ revision }) => (reverse ? revision <= next : revision >= next));
+  }
 }
 
 /** Returns the first events that fill a message, and at least one. */
-function firstOf(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
+function firstOf(events: Iterable<RecordedEvent>, countMax: number): readonly RecordedEvent[] {
+  const batch: RecordedEvent[] = [];
   let sizeBytes = 0;
-  const end = events.findIndex((event) => {
+  for (const event of events) {
     sizeBytes += messageSizeBytes(event);
-    return sizeBytes >= BATCH_BYTES_MAX;
-  });
-  return end === -1 ? events : events.slice(0, end + 1);
+    if (batch.push(event) >= countMax || sizeBytes >= BATCH_BYTES_MAX) break;
+  }
+  return batch;
 }
 
 function checkNoGap(

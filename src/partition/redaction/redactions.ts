@@ -84,7 +84,7 @@ export class Redactions {
     );
     await catchUp.reach(scope, projections, await scope.readIndex(), context.deadlineMs);
     const address = customerAddress('', request.customerId, hash);
-    return await writes.alone(request.customerId, async () => {
+    return await writes.alone(request.customerId, context, async () => {
       for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         const prepared = await scope.read(() => this.prepare(scope, request, address, context));
         if (prepared === 'repeated') return { repeated: true, sessionToken: positions.sessionToken() };

@@ -143,7 +143,7 @@ export class CustomerWrites {
     if (complete !== undefined) this.runs.add(complete, call, this.answerRemove);
     else
       relay(
-        this.runs.alone(customerId, () => this.#removeCounted(entry, call)),
+        this.runs.alone(customerId, call.context, () => this.#removeCounted(entry, call)),
         call,
       );
   }
@@ -160,8 +160,8 @@ export class CustomerWrites {
   }
 
   /** Runs `work` in the customer's turn. The customer's later entries wait for it. */
-  alone<Result>(customerId: string, work: () => Promise<Result>): Promise<Result> {
-    return this.runs.alone(customerId, work);
+  alone<Result>(customerId: string, context: CallContext, work: () => Promise<Result>): Promise<Result> {
+    return this.runs.alone(customerId, context, work);
   }
 
   /**

@@ -1,8 +1,10 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
+import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { andThen, type Reply, relay } from '../../lib/async/reply.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
+import { watchCaller } from '../../ports/call-end.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { EventKeyWriter } from './event-keys.js';
 import type { Outcome } from './outcome.js';
@@ -44,8 +46,7 @@ const AFTER_RUNNING_CODE = Promise.resolve();
 export class EntryRuns {
   private readonly copy: PartitionCopy;
   private waiting: Proposal[] | undefined;
-  /** By customer: settles when the customer's last delayed entry is added or refused. */
-  private readonly delayed = new ChurningMap<string, Promise<void>>();
+  readonly #turns = new KeyedQueue();
   readonly #unanswered: UnansweredEntries | undefined;
   readonly #pace: Pace;
   readonly #eventKeys: EventKeyWriter;
@@ -73,21 +74,21 @@ export class EntryRuns {
     check?: () => Promise<void>,
   ): void {
     const proposal = { entry, call, answer } as Proposal;
-    const earlier = this.delayed.size === 0 ? undefined : this.delayed.get(entry.customerId);
-    if (earlier === undefined && check === undefined) this.gather(proposal);
-    else this.delay(proposal, earlier?.then(check) ?? check!());
+    if (check === undefined && !this.#turns.isBusy(entry.customerId)) this.gather(proposal);
+    else this.takeTurn(entry.customerId, call, () => this.#gatherChecked(proposal, check));
   }
 
-  /** Runs `work` in the customer's turn. The customer's later entries wait for it. */
-  alone<Result>(customerId: string, work: () => Promise<Result>): Promise<Result> {
-    const result = (this.delayed.get(customerId) ?? AFTER_RUNNING_CODE).then(work);
-    this.delayUntil(customerId, Promise.allSettled([result]));
-    return result;
+  /**
+   * Runs `work` in the customer's turn. The customer's later entries wait for it.
+   * @throws CANCELLED or DEADLINE_EXCEEDED if the caller goes before the turn; or as `work`
+   */
+  alone<Result>(customerId: string, context: CallContext, work: () => Promise<Result>): Promise<Result> {
+    return this.#turns.run(customerId, work, watchCaller(context, this.copy.clock));
   }
 
-  /** As `alone`, for work that never rejects. */
-  takeTurn(customerId: string, work: () => Promise<void>): void {
-    this.delayUntil(customerId, this.delayed.get(customerId)?.then(work) ?? work());
+  /** As `alone`, for work that answers the call itself, and never rejects. */
+  takeTurn(customerId: string, call: WriteCall<unknown, never>, work: () => Promise<void>): void {
+    this.alone(customerId, call.context, work).catch((reason) => call.reject(reason));
   }
 
   /** In the customer's turn: resolves when its earlier entries are answered. Undefined if they are. */
@@ -113,24 +114,16 @@ export class EntryRuns {
     });
   }
 
-  private delay(proposal: Proposal, checked: Promise<void>): void {
-    const { entry } = proposal;
-    const added = checked.then(
-      () => {
-        // Events get their time when they are proposed. Otherwise a timer that is due later could fire before them.
-        if (entry.kind === 'append') entry.stampedAtMs = this.copy.clock.nowMs();
-        this.gather(proposal);
-      },
-      (error) => proposal.call.reject(error),
-    );
-    this.delayUntil(entry.customerId, added);
-  }
-
-  private delayUntil(customerId: string, done: Promise<unknown>): void {
-    const ended: Promise<void> = done.then(() => {
-      if (this.delayed.get(customerId) === ended) this.delayed.delete(customerId);
-    });
-    this.delayed.set(customerId, ended);
+  async #gatherChecked(proposal: Proposal, check: (() => Promise<void>) | undefined): Promise<void> {
+    const { entry, call } = proposal;
+    try {
+      await check?.();
+    } catch (thrown) {
+      return call.reject(thrown);
+    }
+    // Events get their time when they are proposed. Otherwise a timer that is due later could fire before them.
+    if (entry.kind === 'append') entry.stampedAtMs = this.copy.clock.nowMs();
+    this.gather(proposal);
   }
 
   private gather(proposal: Proposal): void {

@@ -101,7 +101,7 @@ export class RuleCheckedWrites {
     check: (() => Promise<void>) | undefined,
   ): void {
     const sinceMs = this.#keys && this.#copy.clock.monotonicMs();
-    this.#runs.takeTurn(entry.customerId, async () => {
+    this.#runs.takeTurn(entry.customerId, call, async () => {
       try {
         await this.#runs.whenAnswered(entry.customerId);
         if (check !== undefined) await check();
@@ -231,11 +231,8 @@ export class RuleCheckedWrites {
    * which would detect a stale state.
    * @throws NOT_OWNER, UNAVAILABLE
    */
-  async #statesOf(
-    { customerId, streams }: AppendEntry,
-    hash: number,
-    { trace, deadlineMs }: CallContext,
-  ): Promise<States> {
+  async #statesOf({ customerId, streams }: AppendEntry, hash: number, context: CallContext): Promise<States> {
+    const { trace, deadlineMs, cancellation = context.signal } = context;
     const checked = streams.filter((stream) => this.#isChecked(stream));
     const readTypes = checked.flatMap((stream) => this.#rulesFor(stream)?.readTypes ?? []);
     const states = new Map<string, GetResult | RingfoldError>();
@@ -243,7 +240,7 @@ export class RuleCheckedWrites {
       if (states.has(aggregateType)) continue;
       const request = { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' } as const;
       try {
-        states.set(aggregateType, await this.#reads.get(request, hash, { trace, deadlineMs }));
+        states.set(aggregateType, await this.#reads.get(request, hash, { trace, deadlineMs, cancellation }));
       } catch (thrown) {
         // Keep the model's error for later, because the write may be a retry, which needs no state.
         states.set(aggregateType, modelFailureIn(thrown));
@@ -282,7 +279,7 @@ export class RuleCheckedWrites {
     const { customers, keys } = this.#copy;
     this.#copy.checkServing();
     if (!keys.has(address.hash)) throw movedOn();
-    // The entry has waited, so it needs a new time, as in `EntryRuns.delay`. The rules must see that time too.
+    // The entry has waited, so it needs a new time, like every delayed entry. The rules must see that time too.
     entry.stampedAtMs = this.#copy.clock.nowMs();
     const removal = guardFailure(entry, address, customers);
     if (removal !== undefined) throw removal;

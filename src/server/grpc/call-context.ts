@@ -39,7 +39,7 @@ export interface ServerCall extends CallHead {
 }
 
 export interface WatchedCall {
-  context: CallContext & { signal: AbortSignal };
+  context: CallContext & { signal: AbortSignal; cancellation: CancelSignal };
   /** Marks the call as answered, so that its end does not count as a cancellation. */
   answered(): void;
 }

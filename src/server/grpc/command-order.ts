@@ -1,5 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
-import { callerCancelled } from '../../ports/call-checks.js';
+import { WaitingLine } from '../../lib/async/waiting-line.js';
+import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 
@@ -11,7 +12,7 @@ const ORDERS = new WeakMap<object, CommandOrder>();
  */
 export class CommandOrder {
   readonly #clock: Clock;
-  readonly #waiting = new Set<() => void>();
+  readonly #waiting = new WaitingLine();
   #holdCount = 0;
 
   private constructor(clock: Clock) {
@@ -29,17 +30,12 @@ export class CommandOrder {
    * Returns what the command must wait for, if anything. After that wait, it holds later commands back until `release`.
    * A cancelled command leaves the queue with an error at once, because the memory budget no longer counts its request.
    */
-  acquire({ cancellation }: CallContext): Promise<void> | undefined {
+  acquire(context: CallContext): Promise<void> | undefined {
     if (this.#holdCount === 0) {
       this.#holdCount++;
       return undefined;
     }
-    return new Promise((resolve, reject) => {
-      this.#waiting.add(resolve);
-      cancellation?.addEventListener('abort', () => {
-        if (this.#waiting.delete(resolve)) reject(callerCancelled());
-      });
-    });
+    return this.#waiting.wait(watchCaller(context, this.#clock));
   }
 
   /**
@@ -60,12 +56,8 @@ export class CommandOrder {
   }
 
   release(): void {
-    const [next] = this.#waiting;
-    if (this.#holdCount > 1 || next === undefined) {
-      this.#holdCount--;
-      return;
-    }
-    this.#waiting.delete(next);
-    new TimeSlice(this.#clock, 'queuedCommand').later(next);
+    const next = this.#holdCount > 1 ? undefined : this.#waiting.takeFirst();
+    if (next === undefined) this.#holdCount--;
+    else new TimeSlice(this.#clock, 'queuedCommand').later(next);
   }
 }

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { TLSSocket } from 'node:tls';
 import { type ServiceDefinition, status } from '@grpc/grpc-js';
+import { Cancellation } from '../../lib/async/cancellation.js';
 import type { StreamListener } from '../../lib/network/grpc-http2-server.js';
 import type { ConnectionEnds } from '../../lib/network/local-connection.js';
 import { type CallMemory, type ConnectionMemory, SMALL_BYTES } from '../memory-budget.js';
@@ -36,7 +37,8 @@ const PRINTABLE = /^[ -~]*$/;
 
 /**
  * A unary call on its HTTP/2 stream, with the part of a grpc-js call that handlers use. Its handler runs once the
- * request has ended, so until then the stream can still be handed to grpc-js.
+ * request has ended, so until then the stream can still be handed to grpc-js. A call that answers with a stream only
+ * waits here for its start, because opening and closing it in grpc-js cannot yield.
  */
 export class DirectCall implements UnaryCall<unknown>, CallMetadata, ConnectedCall, Meter {
   readonly memory: CallMemory;
@@ -141,15 +143,24 @@ export class DirectCall implements UnaryCall<unknown>, CallMetadata, ConnectedCa
 
   #run(): void {
     if (this.#isOver) return;
-    if (this.#message === undefined) {
-      this.#handOver();
-      // The stream has ended before grpc-js began to listen.
-      this.#stream.emit('end');
+    const { definition, handler } = this.#method;
+    if (this.#message === undefined || definition.responseStream) {
+      void this.#handOverInTurn();
       return;
     }
-    const { definition, handler } = this.#method;
     this.request = definition.requestDeserialize(this.#message.subarray(PREFIX_BYTES));
     handler(this, (failure, response) => (failure === null ? this.#answer(response) : this.#fail(failure)));
+  }
+
+  async #handOverInTurn(): Promise<void> {
+    const cancellation = new Cancellation();
+    this.#onCancelled = () => cancellation.cancel();
+    await this.#connection.memory.starts.wait(cancellation)?.catch(ignore);
+    if (this.#isOver) return;
+    this.#handOver();
+    // The request has ended before grpc-js began to listen.
+    if (this.#message !== undefined) this.#stream.emit('data', this.#message);
+    this.#stream.emit('end');
   }
 
   #handOver(): void {

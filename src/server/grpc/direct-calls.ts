@@ -3,6 +3,8 @@
  * each call, grpc-js builds metadata, a decoder, a timer and a writable stream. Both paths run the same handlers, so
  * rights, limits, errors and metrics exist once.
  *
+ * A small request for a stream of answers also comes here, but only to wait for its start. Then grpc-js serves it.
+ *
  * This path refuses nothing by itself. It leaves every unusual request to grpc-js, which also keeps the connections. A
  * handler runs only when its request has ended, because a second message must fail the call before it has an effect.
  *
@@ -76,8 +78,7 @@ class DirectCalls {
     this.#toGrpc = toGrpc;
     for (const [name, definition] of Object.entries(options.service)) {
       const handler = options.handlers[name] as unknown as DirectMethod['handler'];
-      if (!definition.requestStream && !definition.responseStream)
-        this.#methodsByPath.set(definition.path, { definition, handler });
+      if (!definition.requestStream) this.#methodsByPath.set(definition.path, { definition, handler });
     }
   }
 

@@ -10,6 +10,7 @@ import { Cancellation } from '../../lib/async/cancellation.js';
 import { type Reply, relay } from '../../lib/async/reply.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
+import { callerCancelled } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
@@ -98,6 +99,7 @@ class Exchange {
   private onFinished: () => void = () => undefined;
   readonly #requestId: string | undefined;
   readonly #monitors: Monitors;
+  readonly #cancelledIds = new Set<number>();
 
   constructor(stream: Stream, environment: ExchangeEnvironment, monitors: Monitors) {
     this.stream = stream;
@@ -171,8 +173,14 @@ class Exchange {
     const { waitingCount } = this.backlog;
     if (waitingCount === 0) return calls;
     const room = Math.max(0, EXCHANGE_CALLS_MAX - waitingCount);
-    // A cancelled call may still be queued, so repeat the cancellations after the queued calls have started.
-    if (room > 0 && cancelled.length > 0) this.backlog.add([cancelled], () => this.cancel(cancelled), 1);
+    // A cancelled call may still be queued, so remember the cancellations until the queued calls have had their turn.
+    if (room > 0 && cancelled.length > 0) {
+      const queued = cancelled
+        .filter((id) => !this.calls.has(id))
+        .slice(0, EXCHANGE_CALLS_MAX - this.#cancelledIds.size);
+      for (const id of queued) this.#cancelledIds.add(id);
+      this.backlog.add(queued, (id) => this.#cancelledIds.delete(id), queued.length);
+    }
     for (const call of calls.slice(room)) this.refuse(call, TOO_MANY);
     return calls.slice(0, room);
   }
@@ -224,6 +232,7 @@ class Exchange {
 
   private refusalOfCall(id: number): RingfoldError | undefined {
     if (this.closedBy !== undefined) return this.closedBy;
+    if (this.#cancelledIds.size > 0 && this.#cancelledIds.has(id)) return CANCELLED;
     if (this.calls.has(id)) return idInUse(id);
     return this.calls.size >= EXCHANGE_CALLS_MAX ? TOO_MANY : undefined;
   }
@@ -472,6 +481,8 @@ const UNTAKEN = new RingfoldError(
   `${UNTAKEN_BYTES_MAX} bytes of answers wait to be taken on this stream; try again in ${RETRY_UNTAKEN_MS} ms`,
   { retryAfterMs: RETRY_UNTAKEN_MS },
 );
+
+const CANCELLED = callerCancelled();
 
 const TOO_MANY = new RingfoldError(
   'RESOURCE_EXHAUSTED',

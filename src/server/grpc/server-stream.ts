@@ -15,6 +15,8 @@ import type { EncodedRequest } from './encoded-request.js';
 type Call<Request, Response> = ServerWritableStream<EncodedRequest<Request>, Response>;
 type Method = Pick<AnyCall, 'kind' | 'isEndless'>;
 
+const CANCELLED = callerCancelled();
+
 /** A grpc-js handler that sends what `open` yields, no faster than the caller takes it. */
 export function serverStream<Request, Response>(
   environment: CallEnvironment,
@@ -56,11 +58,14 @@ class StreamAnswer<Request, Response> {
       context.trace = trace;
       this.#monitored = new MonitoredStream(monitor, trace.startedAtMs, context, isEndless);
       this.forget = holdStream(this.call, this.environment, (reason) => this.fail(reason));
-      context.signal.addEventListener('abort', () => {
-        this.#monitored?.end(callerCancelled());
+      context.cancellation.addEventListener('abort', () => {
+        this.#monitored?.end(CANCELLED);
         this.finish();
       });
       const { memory } = meterOf(this.call);
+      const toStart = memory.connection.starts.wait(context.cancellation);
+      if (toStart !== undefined) await toStart;
+      if (this.isOver) return;
       memory.isSubscription = kind === 'subscription';
       const [request, requestBytes] = takeRequest(this.call);
       trace.request = request;

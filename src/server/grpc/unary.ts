@@ -85,6 +85,8 @@ export function unary<Request>(
       watched = watchCall(call, principal, clock, memory.connection);
       const { context } = watched;
       context.trace = trace;
+      const toStart = memory.connection.starts.wait(context.cancellation);
+      if (toStart !== undefined) await toStart;
       const response = await start(call, context, memory);
       // The token may have expired or been replaced while the call waited.
       if (kind === 'long_poll') admit(call, gate);
@@ -99,7 +101,9 @@ export function unary<Request>(
       else monitor?.endList(trace.startedAtMs, context, failuresIn(response));
     } catch (thrown) {
       watched?.answered();
-      respond(errorToStatus(failureOf(thrown, logger)));
+      const failure = failureOf(thrown, logger);
+      // A call that has ended takes no status, and encoding one costs more than the rest of its end.
+      if (!call.cancelled) respond(errorToStatus(failure));
       monitor?.end(trace.startedAtMs, watched?.context ?? {}, thrown);
     } finally {
       memory.endWork();

@@ -17,6 +17,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { needToSeeSchema } from '../../core/readable-model.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
+import { checkStillWanted } from '../../ports/call-checks.js';
 import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
 import { beforeCoding } from '../before-coding.js';
@@ -201,14 +202,19 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     const monitored = operation.isStream
       ? new MonitoredStream(monitor, startedAtMs, context, true)
       : undefined;
+    const toStart = memory.connection.starts
+      .wait(context.signal)
+      ?.then(() => checkStillWanted(context, clock));
     const header = (name: string) => request.headers[name]?.toString();
     const run = (context: CallContext) =>
       operation.run(parameters, { body, context, credentials, reply, header, memory, monitored });
-    if (monitored !== undefined) return await monitored.until(run(context));
+    if (monitored !== undefined)
+      return await monitored.until(toStart?.then(() => run(context)) ?? run(context));
     const admitted = () => admission?.call(context, run) ?? run(context);
     let answer: unknown;
     let sizeBytes: number;
     try {
+      if (toStart !== undefined) await deadlines.race(deadlineMs, toStart, tooLate);
       // Enforce the deadline here too. The store checks a deadline only between its steps, and a step can wait for an
       // election.
       const work = isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted();

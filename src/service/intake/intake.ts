@@ -32,6 +32,7 @@ import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/write-for-stages.js';
 import { isCancelled } from '../../ports/call-checks.js';
+import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
@@ -213,13 +214,15 @@ export class Intake {
       failure ??= this.whyNotWanted(context);
       if (failure !== undefined) throw failure;
     };
+    const watch = watchCaller(context, this.options.clock);
     const pass = async (arrival: Arrival) => {
       let event: IncomingEvent | undefined = arrival.event;
       try {
         for (const filter of arrival.quoted?.filters ?? [])
-          if (event && !(await this.runners.get(filter)!.run(arrival.quoted!.event, checkWanted)))
+          if (event && !(await this.runners.get(filter)!.run(arrival.quoted!.event, checkWanted, watch)))
             event = undefined;
-        for (const stage of arrival.stages) event &&= await this.runners.get(stage)!.run(event, checkWanted);
+        for (const stage of arrival.stages)
+          event &&= await this.runners.get(stage)!.run(event, checkWanted, watch);
         results.set(arrival, event);
       } catch (thrown) {
         failure ??= thrown;

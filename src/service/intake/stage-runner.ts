@@ -12,6 +12,7 @@ import {
 } from '../../core/model/stage.js';
 import { Cancellation } from '../../lib/async/cancellation.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
+import type { CallerWatch } from '../../lib/async/waiting-line.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 
@@ -42,7 +43,11 @@ export class StageRunner {
    * @returns undefined if the stage drops the event
    * @throws STAGE_FAILED, STAGE_UNAVAILABLE
    */
-  async run(event: IncomingEvent, checkWanted: () => void): Promise<IncomingEvent | undefined> {
+  async run(
+    event: IncomingEvent,
+    checkWanted: () => void,
+    watch: CallerWatch,
+  ): Promise<IncomingEvent | undefined> {
     const { stage } = this;
     const counted = async () => {
       checkWanted();
@@ -55,7 +60,7 @@ export class StageRunner {
         throw thrown;
       }
     };
-    return await (stage.kind === 'enrich' ? this.permits.run(counted) : counted());
+    return await (stage.kind === 'enrich' ? this.permits.run(counted, watch) : counted());
   }
 
   /** Ends the calls in progress. */

@@ -100,6 +100,10 @@ class ForwardedContext implements CallContext {
   get isCancelled(): boolean {
     return this.#peer.isCancelled;
   }
+
+  get cancellation(): CallContext['cancellation'] {
+    return this.#peer.cancellation ?? this.#peer.signal;
+  }
 }
 
 export function serveStream<Request, Response>(

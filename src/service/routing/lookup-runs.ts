@@ -152,7 +152,8 @@ export function serveLookupRuns(
   clock: Clock,
 ): void {
   const { name, codec } = RUN_METHODS[call.methodName]!;
-  peers.handle(name, async (bytes, principal, { deadlineMs }, requestId = '') => {
+  peers.handle(name, async (bytes, principal, peer, requestId = '') => {
+    const { deadlineMs, cancellation = peer.signal } = peer;
     const requestIds = requestId.split(',');
     const requests = codec.request.decode(bytes);
     const results = requests.map((): unknown => LEFT_OUT);
@@ -166,7 +167,7 @@ export function serveLookupRuns(
     for (let at = 0; at < requests.length && sizeBytes < RUN_ANSWER_BYTES_MAX; at++) {
       try {
         const trace = new RequestTrace(clock, requestIds[at] || undefined);
-        const result = lookUp(orThrow(requests[at]!), { principal, deadlineMs, room, trace });
+        const result = lookUp(orThrow(requests[at]!), { principal, deadlineMs, cancellation, room, trace });
         if (result instanceof Promise) pending.push(result.then((late) => keep(at, late)));
         else keep(at, result);
       } catch {

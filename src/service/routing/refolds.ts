@@ -23,6 +23,7 @@ import { assert } from '../../lib/assert.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type ExplainedStore, explainValue } from '../../partition/read/explain-value.js';
+import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { TimeSlice } from '../../ports/time-slice.js';
@@ -63,7 +64,10 @@ export class Refolds implements Pick<Calls, 'get' | 'explain'> {
   async get(request: GetRequest, context: CallContext): Promise<GetResult> {
     const aggregate = this.#parts.model.aggregate(request.aggregateType);
     try {
-      return await this.#permits.run(() => this.#fold(request, aggregate, context));
+      return await this.#permits.run(
+        () => this.#fold(request, aggregate, context),
+        watchCaller(context, this.#parts.clock),
+      );
     } catch (thrown) {
       const { code, message } = RingfoldError.from(thrown);
       throw code === 'CUSTOMER_REMOVED' ? new RingfoldError('UNAVAILABLE', `${message}; try again`) : thrown;

@@ -19,10 +19,10 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import { nodeIsJoining, nodeIsStopping } from '../../ports/call-checks.js';
+import { CallEnd } from '../../ports/call-end.js';
 import { within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { Ticker } from '../../ports/ticker.js';
-import { CallEnd } from '../call-end.js';
 import { hasSteppedAside, whyCutOff } from '../routing/cut-off.js';
 import { forwardStream, serveStream } from '../routing/forwarding.js';
 import { inheritedCursors } from './inherited-checkpoint.js';

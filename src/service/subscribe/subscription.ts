@@ -8,8 +8,8 @@ import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Feed } from '../../partition/feed/feed.js';
 import type { FeedStep } from '../../partition/feed/feed-step.js';
 import type { Partition } from '../../partition/partition.js';
+import { CallEnd, watchCaller } from '../../ports/call-end.js';
 import { type Clock, within } from '../../ports/clock.js';
-import { CallEnd } from '../call-end.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import { blaming, DAMAGE_CODES, ofEach, throwFirst } from './blamed-partitions.js';
 import { SilentProgress } from './silent-progress.js';
@@ -272,11 +272,16 @@ async function stepOf(
   }
 }
 
-async function ownStepOf(followed: PartitionFeed, { scans }: SubscriptionOptions): Promise<FeedStep> {
+async function ownStepOf(
+  followed: PartitionFeed,
+  { scans, context, clock }: SubscriptionOptions,
+): Promise<FeedStep> {
   const { feed, partition } = followed;
   partition.checkServing();
   try {
-    return feed.needsScan ? await scans.run(() => feed.step()) : await feed.step();
+    return feed.needsScan
+      ? await scans.run(() => feed.step(), watchCaller(context, clock))
+      : await feed.step();
   } catch (error) {
     throw partition.reportDamage(error);
   } finally {

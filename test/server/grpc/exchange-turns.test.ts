@@ -66,7 +66,7 @@ describe('many calls in one message', () => {
     expect(left.at(-1)).toBeGreaterThan(50);
   });
 
-  it('are cancelled also while they wait to be begun', async () => {
+  it('are never begun if they are cancelled while they wait', async () => {
     const isCancelled = new Map<string, boolean>();
     const stream = open(({ customerId }, context) => {
       return new Promise((resolve) => {
@@ -79,9 +79,12 @@ describe('many calls in one message', () => {
     });
     stream.ask(upTo(100));
     stream.ask([], [1, 100]);
-    await waitUntil(() => isCancelled.size === 100, 'all begun');
+    await waitUntil(() => stream.answers.length === 100, 'all answers');
     const cancelled = [...isCancelled].filter(([, is]) => is).map(([customerId]) => customerId);
-    expect(cancelled.toSorted()).toEqual(['c1', 'c100']);
+    expect([cancelled, isCancelled.size]).toEqual([['c1'], 99]);
+    expect(stream.answers.find(({ id }) => id === 100)).toMatchObject({ error: { code: 'CANCELLED' } });
+    stream.ask([100]);
+    await waitUntil(() => isCancelled.has('c100'), 'a later call with the same id has begun');
   });
 
   it('may be followed by messages that only cancel, and by more calls', async () => {

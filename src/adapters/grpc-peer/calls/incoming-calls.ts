@@ -5,6 +5,7 @@ import { shortId } from '../../../core/short-id.js';
 import { Cancellation } from '../../../lib/async/cancellation.js';
 import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import { ChurningMap } from '../../../lib/collections/churning-map.js';
+import { CallStarts } from '../../../ports/call-starts.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerCallContext, PeerHandlers } from '../../../ports/peer-transport.js';
@@ -38,6 +39,10 @@ class UnderWay extends Cancellation implements PeerCallContext {
     this.fromNodeId = fromNodeId;
     this.deadlineMs = amount === 0 ? Number.POSITIVE_INFINITY : clock.monotonicMs() + amount;
   }
+
+  get cancellation(): Cancellation {
+    return this;
+  }
 }
 
 /** The calls of another node that this one answers, over one link. */
@@ -47,9 +52,11 @@ export class IncomingCalls {
   /** The number of calls in progress, including those with unsent answers and cancelled ones that still run. */
   private count = 0;
   private lastId = 0;
+  readonly #starts: CallStarts;
 
   constructor(options: IncomingCallsOptions) {
     this.options = options;
+    this.#starts = new CallStarts(options.clock);
   }
 
   /** @throws LinkViolation */
@@ -95,6 +102,8 @@ export class IncomingCalls {
   }
 
   private async answer(message: PeerMessage, call: UnderWay): Promise<void> {
+    const toStart = this.#starts.wait(call);
+    if (toStart !== undefined) await toStart;
     const answer = await this.options.handlers.onCall(message.body, call);
     this.checkSize(answer);
     this.finish(message.id, PART.response, answer);
@@ -107,6 +116,9 @@ export class IncomingCalls {
       this.checkSize(item);
       this.options.post({ kind: PART.item, id, body: item, amount: 0 });
     });
+    // Wait only now, because credit may arrive meanwhile.
+    const toStart = this.#starts.wait(call);
+    if (toStart !== undefined) await toStart;
     await call.items.sendAll();
     this.finish(id, PART.end, NO_BYTES);
   }

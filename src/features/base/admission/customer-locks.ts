@@ -1,6 +1,6 @@
 import type { CallContext } from '../../../core/customer-store.js';
-import { RingfoldError } from '../../../core/errors.js';
 import { KeyedQueue } from '../../../lib/async/keyed-queue.js';
+import { watchCaller } from '../../../ports/call-end.js';
 import type { Clock } from '../../../ports/clock.js';
 
 /** Runs one task at a time for each customer. A call that has to wait gives up its place, so other customers go on. */
@@ -16,16 +16,9 @@ export class CustomerLocks {
     return this.#queue.isBusy(customerId);
   }
 
-  /** @throws DEADLINE_EXCEEDED if the task's turn comes too late; or as `task` */
+  /** @throws CANCELLED or DEADLINE_EXCEEDED if the caller goes before the task's turn; or as `task` */
   run<Result>(customerId: string, context: CallContext, task: () => Promise<Result>): Promise<Result> {
-    if (!this.isBusy(customerId)) return this.#queue.run(customerId, task);
-    context.place?.waitForCustomer();
-    return this.#queue.run(customerId, async () => {
-      if (this.#clock.monotonicMs() < context.deadlineMs) return await task();
-      throw new RingfoldError(
-        'DEADLINE_EXCEEDED',
-        'the deadline passed behind other calls for the same customer; try again',
-      );
-    });
+    if (this.isBusy(customerId)) context.place?.waitForCustomer();
+    return this.#queue.run(customerId, task, watchCaller(context, this.#clock));
   }
 }
