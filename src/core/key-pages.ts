@@ -1,4 +1,4 @@
-import { compareBytes, latin1Text } from '../lib/binary/bytes.js';
+import { compareBytes } from '../lib/binary/bytes.js';
 import type { KeyRange } from './key-range.js';
 import type { EncodedKeyRange } from './model/view-types.js';
 import type { Sum } from './stream/checkpoints.js';
@@ -68,7 +68,7 @@ export function mergePages(
     ends.length === 0 ? undefined : ends.reduce((one, other) => (order(other, one) < 0 ? other : one));
   const merged: KeyRow[] = [];
   let sizeBytes = 0;
-  for (const rows of byPlace(filled).sort(([one], [other]) => order(one, other))) {
+  for (const rows of byPlace(filled, order)) {
     const isUnsure = end !== undefined && order(rows[0], end) > 0;
     if (isUnsure || merged.length === limit || sizeBytes >= PAGE_BYTES_MAX)
       return { rows: merged, hasMore: true };
@@ -85,19 +85,22 @@ export function addSums(one: Sum, other: Sum): Sum {
 
 export const NO_PAGE: KeyPage = { rows: [], hasMore: false };
 
-/**
- * Groups the rows by position. A projection has the same keys in many partitions, so there are far fewer positions to
- * sort than rows.
- */
-function byPlace(pages: readonly KeyPage[]): [KeyRow, ...KeyRow[]][] {
-  const places = new Map<string, [KeyRow, ...KeyRow[]]>();
-  for (const { rows } of pages) {
-    for (const row of rows) {
-      const place = latin1Text(row.key) + latin1Text(row.who);
-      const known = places.get(place);
-      if (known === undefined) places.set(place, [row]);
-      else known.push(row);
+/** Yields the rows of each position, in order. It never sorts all rows, because a merged page needs only the first. */
+function* byPlace(
+  pages: readonly KeyPage[],
+  order: (one: KeyPlace, other: KeyPlace) => number,
+): Iterable<[KeyRow, ...KeyRow[]]> {
+  const cursors = pages.map(({ rows }) => ({ rows, at: 0 }));
+  for (;;) {
+    let first: typeof cursors = [];
+    for (const cursor of cursors) {
+      const row = cursor.rows[cursor.at];
+      if (row === undefined) continue;
+      const sign = first[0] === undefined ? -1 : order(row, first[0].rows[first[0].at]!);
+      if (sign < 0) first = [cursor];
+      else if (sign === 0) first.push(cursor);
     }
+    if (first.length === 0) return;
+    yield first.map((cursor) => cursor.rows[cursor.at++]) as [KeyRow, ...KeyRow[]];
   }
-  return [...places.values()];
 }
