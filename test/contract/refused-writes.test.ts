@@ -316,6 +316,23 @@ describe('the receipt for a customer to whom a write was refused', () => {
     expect(await receiptOf(mail, ['bob'], 10_000)).toMatchObject({ isComplete: true });
   });
 
+  it('depends on the stored writes of a consumer that cannot run, because the model lacks its aggregate', async () => {
+    const events = { issued: { schema: z.unknown(), fold: () => 1 } };
+    const card = defineAggregate({ type: 'card', stateVersion: 1, initial: 0, events });
+    const mail = await open(undefined, { model: model.withAggregates([card]) });
+    mail.request = { consumer: { ...MAIL, aggregateTypes: ['customer', 'card'] } };
+    await mail.handle('ana', credit('bob'));
+    await expect.poll(mail.view).toMatchObject({ parkedCount: 1 });
+    await mail.restart({ model });
+    expect(await receiptOf(mail, ['cid'], 10_000)).toMatchObject({ isComplete: true });
+    expect(await receiptOf(mail, ['bob'])).toMatchObject({
+      isComplete: false,
+      nodes: [{ obstacle: expect.stringMatching(/'mail'.*'card'.*consumers forget mail/) }],
+    });
+    await mail.change('forget');
+    expect(await receiptOf(mail, ['bob'], 10_000)).toMatchObject({ isComplete: true });
+  });
+
   it('is incomplete while the refusal waits for its handler, unless its sender is removed too', async () => {
     const mail = await open('handle');
     await mail.handle('ana', credit('bob'));

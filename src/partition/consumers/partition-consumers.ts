@@ -1,7 +1,9 @@
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ConsumerInventory, ConsumerSettings } from '../../core/consumers.js';
+import { customerHash } from '../../core/hash.js';
 import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
+import { type ConsumedStream, writeTargets } from '../../core/stream/consumer-stream-state.js';
 import type { JobHandle, JobRunner } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import { PartitionScope } from '../partition-scope.js';
@@ -72,7 +74,17 @@ export class PartitionConsumers {
 
   /** For a receipt: says which consumer keeps a failed write to one of the customers. Only the leader knows. */
   async keptWrites(isTarget: (customerHash: number) => boolean): Promise<string | undefined> {
-    for (const { name } of this.settings) {
+    const { aggregates } = this.shared.environment.model;
+    for (const { name, aggregateTypes } of this.settings) {
+      const lacking = aggregateTypes.find((type) => !aggregates.some((one) => one.type === type));
+      if (lacking !== undefined) {
+        const scope = new PartitionScope(this.copy);
+        if (!(await scope.read(() => hasStoredWrite(scope, name, isTarget)))) continue;
+        return (
+          `the consumer '${name}' keeps writes, and cannot run without the aggregate '${lacking}'; ` +
+          `restore that in the model, or delete the consumer with \`ringfold consumers forget ${name}\``
+        );
+      }
       const run = this.#running.entries().find(([consumer]) => consumer.name === name)?.[1];
       if (!run?.isResumed || run.isEnded)
         return `the consumer '${name}' has not loaded its parked writes yet`;
@@ -115,11 +127,25 @@ function haveSameDefinitions(some: Checkpoints['keepers'], others: Checkpoints['
   );
 }
 
+async function hasStoredWrite(
+  scope: PartitionScope,
+  name: string,
+  isTarget: (customerHash: number) => boolean,
+): Promise<boolean> {
+  await scope.readIndex();
+  for await (const stream of streamsOf(scope, name))
+    if (writeTargets(stream).some((id) => isTarget(customerHash('', id)))) return true;
+  return false;
+}
+
+async function* streamsOf(scope: PartitionScope, name: string): AsyncIterable<ConsumedStream> {
+  for await (const { row, hasMoved } of storedStreams(scope, recordsOf(scope.checkpoints(), name)))
+    if (!hasMoved) yield decodeConsumedStream(decodeTotal(row.value).value);
+}
+
 async function inventoryOf(scope: PartitionScope, name: string): Promise<ConsumerInventory> {
   const inventory = { states: 0, timers: 0, writes: 0, failures: 0 };
-  for await (const { row, hasMoved } of storedStreams(scope, recordsOf(scope.checkpoints(), name))) {
-    if (hasMoved) continue;
-    const { state, timers, writes, waiting, parked } = decodeConsumedStream(decodeTotal(row.value).value);
+  for await (const { state, timers, writes, waiting, parked } of streamsOf(scope, name)) {
     const failedTimers = timers.filter(({ attempts }) => attempts > 0).length;
     inventory.states += state.length > 0 ? 1 : 0;
     inventory.timers += timers.length - failedTimers;
