@@ -200,7 +200,7 @@ export class ConsumerRun {
     pacer.check();
     dispatcher.addDue();
     this.position = this.window.position(reader.cursor);
-    this.progress.forgetPassed(this.position);
+    await this.progress.forgetPassed(this.position);
     if (
       streams.hasChanges ||
       saved.dueInMs(this.position) <= 0 ||

@@ -62,7 +62,7 @@ export class Dispatcher {
     this.context = context;
     this.parts = parts;
     this.refusals = new Refusals(context, parts);
-    this.dueWork = new DueWork(context.scope.clock, parts);
+    this.dueWork = new DueWork(context.scope, parts);
   }
 
   /** When `addDue` has something to do. */
@@ -147,10 +147,13 @@ export class Dispatcher {
         loading.then(() => this.release(lane), pacer.fail);
         return undefined;
       }
+      if (item.kind === 'due') {
+        this.replaceDue(lane, name).then(() => this.release(lane), pacer.fail);
+        return undefined;
+      }
       const stream = progress.get(name);
-      if (stream.writes.length > 0 || item.kind === 'due') {
-        const prepared = stream.writes.length > 0 ? outbox.flush(name) : this.replaceDue(lane, name);
-        prepared.then(() => this.release(lane), pacer.fail);
+      if (stream.writes.length > 0) {
+        outbox.flush(name).then(() => this.release(lane), pacer.fail);
         return undefined;
       }
       if (isSettled(item, stream) || (item.kind !== 'timer' && isGone(scope, name, item.event.revision))) {
@@ -252,6 +255,9 @@ export class Dispatcher {
   }
 
   private async replaceDue(lane: Lane, name: StreamName): Promise<void> {
+    // One call of `next` begins every due stream, and many timers can be due at the same moment.
+    await this.context.scope.nextSlice();
+    if (this.parts.progress.get(name).writes.length > 0) return await this.parts.outbox.flush(name);
     const found = await this.dueWork.find(name, lane);
     this.lanes.advance(lane, found);
     if (found.length === 0) this.afterDue(name);

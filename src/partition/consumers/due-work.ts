@@ -1,5 +1,5 @@
 import type { ConsumedStream, ConsumerTimer } from '../../core/stream/consumer-stream-state.js';
-import type { Clock } from '../../ports/clock.js';
+import type { PartitionScope } from '../partition-scope.js';
 import type { Lane } from './customer-lanes.js';
 import type { EventReader } from './event-reader.js';
 import type { Outbox } from './outbox.js';
@@ -23,11 +23,11 @@ export interface DueWorkParts {
  * ahead of the feed. If timers waited for the whole partition, one slow customer would delay them all.
  */
 export class DueWork {
-  private readonly clock: Clock;
+  private readonly scope: PartitionScope;
   private readonly parts: DueWorkParts;
 
-  constructor(clock: Clock, parts: DueWorkParts) {
-    this.clock = clock;
+  constructor(scope: PartitionScope, parts: DueWorkParts) {
+    this.scope = scope;
     this.parts = parts;
   }
 
@@ -73,7 +73,7 @@ export class DueWork {
   }
 
   private async findWaiting(name: StreamName): Promise<WorkItem[]> {
-    const { clock } = this;
+    const { clock } = this.scope;
     const { progress, reader } = this.parts;
     const { waiting, nextRevision } = progress.get(name);
     if (waiting === undefined || waiting.retryAtMs > clock.nowMs()) return [];
@@ -86,11 +86,13 @@ export class DueWork {
   }
 
   private async findTimers(name: StreamName, lane: Lane): Promise<WorkItem[]> {
-    const { clock } = this;
+    const { clock } = this.scope;
     const { progress, reader, saved } = this.parts;
     const [first] = timersUntil(progress.get(name), clock.nowMs());
     if (first === undefined) return [];
     const recordedUntilMs = await saved.whenRecordedUntil(first.dueAtMs);
+    // One barrier releases all streams that were due before it.
+    await this.scope.nextSlice();
     // If an event of this stream is queued, `timerBefore` decides whether the event or the timer comes first.
     if (lane.items.some((item) => item.kind === 'event' && item.event.aggregateType === name.aggregateType))
       return [];

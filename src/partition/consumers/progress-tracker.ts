@@ -14,6 +14,8 @@ import type { OnDecided, StreamStateRows } from './stream-state-rows.js';
  * another replica leads.
  */
 const SPENT_ROWS_MAX = 100_000;
+/** An ordinary round forgets fewer rows, and so saves its results without waiting for other work. */
+const FORGOTTEN_AT_ONCE = 32;
 
 /** A row that only says which events are finished. */
 interface SpentRow {
@@ -72,11 +74,16 @@ export class ProgressTracker {
     else this.spentAtIndex.push({ name, nextRevision, index: this.scope.appliedIndex });
   }
 
-  forgetPassed({ fromIndex }: Cursor): void {
-    const { spentAtPlace, spentAtIndex } = this;
-    while (spentAtPlace.first?.place.isPassed) this.forget(spentAtPlace.shift()!);
-    while (spentAtIndex.size > 0 && spentAtIndex.first!.index <= fromIndex)
-      this.forget(spentAtIndex.shift()!);
+  /** A position that one slow event has held up can pass very many rows at once. */
+  async forgetPassed({ fromIndex }: Cursor): Promise<void> {
+    const { spentAtPlace, spentAtIndex, scope } = this;
+    for (let count = 1; ; count++) {
+      if (spentAtPlace.first?.place.isPassed) this.forget(spentAtPlace.shift()!);
+      else if (spentAtIndex.size > 0 && spentAtIndex.first!.index <= fromIndex)
+        this.forget(spentAtIndex.shift()!);
+      else return;
+      if (count >= FORGOTTEN_AT_ONCE && scope.slice.isOver) await scope.nextSlice();
+    }
   }
 
   private forget({ name, nextRevision }: SpentRow): void {
