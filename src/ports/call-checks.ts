@@ -16,7 +16,8 @@ export function checkStillWanted(
 ): void {
   if (stopping?.aborted) throw nodeIsStopping();
   if (isCancelled(context)) throw callerCancelled();
-  if (clock.monotonicMs() >= context.deadlineMs) throw deadlinePassed();
+  if (clock.monotonicMs() >= context.deadlineMs)
+    throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before it was done');
 }
 
 /** Reads `signal` only if it must, because some contexts create theirs on demand. */
@@ -26,10 +27,6 @@ export function isCancelled(context: Cancellable): boolean {
 
 export function callerCancelled(): RingfoldError {
   return new RingfoldError('CANCELLED', 'the caller cancelled');
-}
-
-export function deadlinePassed(): RingfoldError {
-  return new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before it was done');
 }
 
 export function nodeIsStopping(): RingfoldError {

@@ -1,5 +1,4 @@
 import type { CallContext } from '../core/customer-store.js';
-import type { CancelSignal } from '../lib/async/cancellation.js';
 
 /**
  * Messages between nodes: authenticated, in order while they arrive at all, and possibly lost. Frames are bytes,
@@ -88,5 +87,5 @@ export interface PeerCallContext {
   /** Like `signal.aborted`, for code that only polls. The signal is created on first use. */
   readonly isCancelled: boolean;
   /** Like `signal`, for code that only listens. */
-  readonly cancellation?: CancelSignal;
+  readonly cancellation?: CallContext['cancellation'];
 }

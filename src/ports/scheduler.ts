@@ -125,6 +125,11 @@ export class Scheduler {
     return true;
   }
 
+  /** As `add`, for a call that `admitCall` has held back. */
+  addCallStart(step: () => void): void {
+    this.add(this.lane('newCall'), step);
+  }
+
   /** Gives the background work of this name a larger share, until `awaited` settles. */
   async forCall<Result>(name: string, awaited: Promise<Result>): Promise<Result> {
     const lane = this.lane(name, true);

@@ -17,11 +17,11 @@
  */
 
 import { getHeapStatistics } from 'node:v8';
+import { CallStarts } from '../core/call-starts.js';
 import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { Semaphore } from '../lib/async/semaphore.js';
 import { callerCancelled } from '../ports/call-checks.js';
-import { CallStarts } from '../ports/call-starts.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 

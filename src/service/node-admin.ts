@@ -1,6 +1,7 @@
 import { CONTROL_CALLS } from '../api/control-calls.js';
 import type { BackupAdmin } from '../core/backup-admin.js';
 import { busiestOf } from '../core/busiest-customers.js';
+import { CallEnd } from '../core/call-end.js';
 import { CLOCK_WARNING_MS } from '../core/cluster/agree-on-time.js';
 import type { ClusterRecord } from '../core/cluster/cluster-record.js';
 import type {
@@ -27,7 +28,6 @@ import type { ModelSummary } from '../core/model/model-summary.js';
 import { WakeUp } from '../lib/async/wake-up.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
 import { checkStillWanted, nodeIsJoining } from '../ports/call-checks.js';
-import { CallEnd } from '../ports/call-end.js';
 import type { Clock } from '../ports/clock.js';
 import type { Engine } from '../ports/engine.js';
 import type { ModelReport } from './model-status.js';

@@ -3,6 +3,7 @@ import { orThrow } from '../codec/method.js';
 import { decodeSessionToken, type SessionToken } from '../codec/session-token.js';
 import type { ConsumerState, CustomerRequest } from '../core/access-report.js';
 import type { CheckAppendsRequest, CheckAppendsResult } from '../core/append-checks.js';
+import { CallEnd } from '../core/call-end.js';
 import { checkAggregateType } from '../core/check-names.js';
 import type { CustomerReading, WantedCustomer } from '../core/customer-reading.js';
 import type {
@@ -48,7 +49,6 @@ import { checkAppends } from '../partition/write/check-appends.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
 import { IncomingWrite, meetsStages } from '../partition/write/write-for-stages.js';
 import { checkStillWanted } from '../ports/call-checks.js';
-import { CallEnd } from '../ports/call-end.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import { Intake, type IntakeNumbers } from './intake/intake.js';

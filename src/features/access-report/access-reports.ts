@@ -8,11 +8,11 @@
 
 import type { Calls, Composite } from '../../api/calls.js';
 import type { AccessReport, CustomerRequest } from '../../core/access-report.js';
+import { watchCaller } from '../../core/call-end.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { counted } from '../../lib/text/printable.js';
-import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import type { Readings } from '../base/reading/readings.js';

@@ -13,6 +13,7 @@
  */
 
 import { CUSTOMER } from '../../core/access/caller.js';
+import { watchCaller } from '../../core/call-end.js';
 import { eventCountOf, type Head } from '../../core/customer-reading.js';
 import type {
   CallContext,
@@ -36,7 +37,6 @@ import { traceFold } from '../../lib/async/request-trace.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { HEAP_SHARE_BYTES } from '../../lib/system/heap-budget.js';
-import { watchCaller } from '../../ports/call-end.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../base/ledger-loader.js';
 import type { Reading } from '../base/reading/reading.js';

@@ -8,6 +8,7 @@
  * answer may leave no mark. The caller's retry runs the check again.
  */
 
+import { watchCaller } from '../../core/call-end.js';
 import type { CallContext, ProposedEvent, ReadRequest, WriteRequest } from '../../core/customer-store.js';
 import { isWithdrawal, isYes, latestMs } from '../../core/shop/profile/consent-answers.js';
 import type { ConsentDoubt } from '../../core/shop/profile/consent-doubts.js';
@@ -18,7 +19,6 @@ import { isProvisional } from '../../core/shop/provisional-link-evidence.js';
 import type { Withdrawal } from '../../core/shop/suppression.js';
 import { UNDATED_AT_MS } from '../../core/undated-time.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
-import { watchCaller } from '../../ports/call-end.js';
 import { InnerContext } from '../base/reserved-streams.js';
 import { isConsentMark, Marks } from '../identity/sale-marks.js';
 import type { IdentityServices } from '../identity/services.js';

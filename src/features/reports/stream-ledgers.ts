@@ -1,11 +1,11 @@
 import { CUSTOMER } from '../../core/access/caller.js';
+import { watchCaller } from '../../core/call-end.js';
 import { type Head, LATEST_EVENTS_MAX } from '../../core/customer-reading.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { MARKS_AGGREGATE } from '../../core/reserved-names.js';
 import type { NamedHolder } from '../../core/shop/sales/buyer-names.js';
 import { areReady } from '../../lib/async/reply.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
-import { watchCaller } from '../../ports/call-end.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { CustomerLocks } from '../base/admission/customer-locks.js';
 import { LedgerLoader, SHORT_READ_EVENTS_MAX } from '../base/ledger-loader.js';

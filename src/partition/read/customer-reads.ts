@@ -10,6 +10,7 @@
 
 import type { ConsumerState } from '../../core/access-report.js';
 import { occurredByOf } from '../../core/as-of.js';
+import { watchCaller } from '../../core/call-end.js';
 import type { CustomerReading, WantedCustomer } from '../../core/customer-reading.js';
 import type {
   AnswerRoom,
@@ -34,7 +35,6 @@ import type { MarkedPosition } from '../../core/stream/term-marks.js';
 import { andThen } from '../../lib/async/reply.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
 import { checkStillWanted } from '../../ports/call-checks.js';
-import { watchCaller } from '../../ports/call-end.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { customerStates } from '../consumers/customer-states.js';

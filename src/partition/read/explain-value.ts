@@ -1,3 +1,4 @@
+import { watchCaller } from '../../core/call-end.js';
 import type {
   CallContext,
   ExplainRequest,
@@ -18,7 +19,6 @@ import { traceFold } from '../../lib/async/request-trace.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { NO_BYTES, parseJsonBytes, utf8Bytes } from '../../lib/binary/bytes.js';
 import { deepFreeze } from '../../lib/json/deep-freeze.js';
-import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 import { messageSizeBytes } from './message-size.js';

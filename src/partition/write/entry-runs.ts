@@ -1,10 +1,10 @@
+import { watchCaller } from '../../core/call-end.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
 import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import { andThen, type Reply, relay } from '../../lib/async/reply.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
-import { watchCaller } from '../../ports/call-end.js';
 import type { PartitionCopy } from '../partition-copy.js';
 import type { EventKeyWriter } from './event-keys.js';
 import type { Outcome } from './outcome.js';

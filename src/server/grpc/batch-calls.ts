@@ -3,6 +3,7 @@
 import type { AnyCall } from '../../api/call.js';
 import { DATA_CALLS } from '../../api/data-calls.js';
 import type { OrError } from '../../codec/method.js';
+import { CANCELLED } from '../../core/call-end.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -14,7 +15,6 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import { callerCancelled } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
@@ -27,9 +27,6 @@ import { unary } from './unary.js';
 
 /** Appends that start in one step of the scheduler. Those of a step reach their partition together, which costs less. */
 export const APPENDS_PER_STEP = 64;
-
-/** A cancelled batch is dropped quickly, because the memory budget no longer counts it. */
-const CANCELLED = callerCancelled();
 
 interface BatchEnvironment {
   dispatcher: Dispatcher;
@@ -74,6 +71,7 @@ export function appendBatch(
   return new Promise((resolve) => {
     if (openCount === 0) resolve(outcomes);
     const start = (at: number) => {
+      // A cancelled batch is dropped quickly, because the memory budget no longer counts it.
       const request = context.isCancelled ? CANCELLED : appends[at]!;
       const settle = (outcome: OrError<AppendResult>) => {
         outcomes[at] = outcome;

@@ -1,6 +1,6 @@
+import { watchCaller } from '../../core/call-end.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { WaitingLine } from '../../lib/async/waiting-line.js';
-import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import { TimeSlice } from '../../ports/time-slice.js';
 

@@ -3,6 +3,7 @@ import type { Handler, Submit } from '../../api/call.js';
 import type { ExchangeAnswer, ExchangeCall, ExchangeFrame } from '../../api/exchange.js';
 import { EXCHANGED_CALLS, type ExchangedName, type ExchangeKind } from '../../api/exchange.js';
 import { EXCHANGE_CALLS_MAX } from '../../codec/exchange-frame.js';
+import { CANCELLED } from '../../core/call-end.js';
 import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../../core/state-watch.js';
@@ -10,7 +11,6 @@ import { Cancellation } from '../../lib/async/cancellation.js';
 import { type Reply, relay } from '../../lib/async/reply.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
 import { ChurningMap } from '../../lib/collections/churning-map.js';
-import { callerCancelled } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import { answerSizeBytes, buildBytesOf } from '../answer-size.js';
@@ -481,8 +481,6 @@ const UNTAKEN = new RingfoldError(
   `${UNTAKEN_BYTES_MAX} bytes of answers wait to be taken on this stream; try again in ${RETRY_UNTAKEN_MS} ms`,
   { retryAfterMs: RETRY_UNTAKEN_MS },
 );
-
-const CANCELLED = callerCancelled();
 
 const TOO_MANY = new RingfoldError(
   'RESOURCE_EXHAUSTED',

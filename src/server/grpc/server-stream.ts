@@ -1,8 +1,8 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { AnyCall } from '../../api/call.js';
+import { CANCELLED } from '../../core/call-end.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RequestTrace } from '../../lib/async/request-trace.js';
-import { callerCancelled } from '../../ports/call-checks.js';
 import { failureOf } from '../../ports/call-failure.js';
 import type { CallEnvironment } from '../call-environment.js';
 import { type CallMonitor, MonitoredStream } from '../call-monitor.js';
@@ -14,8 +14,6 @@ import type { EncodedRequest } from './encoded-request.js';
 
 type Call<Request, Response> = ServerWritableStream<EncodedRequest<Request>, Response>;
 type Method = Pick<AnyCall, 'kind' | 'isEndless'>;
-
-const CANCELLED = callerCancelled();
 
 /** A grpc-js handler that sends what `open` yields, no faster than the caller takes it. */
 export function serverStream<Request, Response>(

@@ -12,6 +12,7 @@
  */
 
 import type { OrError } from '../../codec/method.js';
+import { watchCaller } from '../../core/call-end.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -32,7 +33,6 @@ import { NO_BYTES } from '../../lib/binary/bytes.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/write-for-stages.js';
 import { isCancelled } from '../../ports/call-checks.js';
-import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';

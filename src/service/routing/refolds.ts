@@ -3,6 +3,7 @@ import { method } from '../../codec/method.js';
 import { decodeSessionToken, encodeSessionToken } from '../../codec/session-token.js';
 import { storedStreamCodec } from '../../codec/stored-stream.js';
 import { occurredByOf } from '../../core/as-of.js';
+import { watchCaller } from '../../core/call-end.js';
 import type {
   CallContext,
   ExplainRequest,
@@ -23,7 +24,6 @@ import { assert } from '../../lib/assert.js';
 import { Semaphore } from '../../lib/async/semaphore.js';
 import { parseJsonBytes } from '../../lib/binary/bytes.js';
 import { type ExplainedStore, explainValue } from '../../partition/read/explain-value.js';
-import { watchCaller } from '../../ports/call-end.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { TimeSlice } from '../../ports/time-slice.js';

@@ -10,6 +10,7 @@
 import { DATA_CALLS } from '../../api/data-calls.js';
 import { type Checkpoint, decodeCheckpoint, decodeCursor, OFFER_LENGTH_MAX } from '../../codec/checkpoint.js';
 import { isBehindTruncation, offering, pastTruncations } from '../../codec/truncated-checkpoint.js';
+import { CallEnd } from '../../core/call-end.js';
 import type {
   CallContext,
   CustomerStore,
@@ -19,7 +20,6 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import { nodeIsJoining, nodeIsStopping } from '../../ports/call-checks.js';
-import { CallEnd } from '../../ports/call-end.js';
 import { within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { Ticker } from '../../ports/ticker.js';

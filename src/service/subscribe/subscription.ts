@@ -1,4 +1,5 @@
 import { decodeCursor, encodeCheckpoint } from '../../codec/checkpoint.js';
+import { CallEnd, watchCaller } from '../../core/call-end.js';
 import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
@@ -8,7 +9,6 @@ import { WakeUp } from '../../lib/async/wake-up.js';
 import type { Feed } from '../../partition/feed/feed.js';
 import type { FeedStep } from '../../partition/feed/feed-step.js';
 import type { Partition } from '../../partition/partition.js';
-import { CallEnd, watchCaller } from '../../ports/call-end.js';
 import { type Clock, within } from '../../ports/clock.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import { blaming, DAMAGE_CODES, ofEach, throwFirst } from './blamed-partitions.js';

@@ -1,11 +1,11 @@
 import { PART } from '../../../codec/peer-link.js';
 import { encodeErrorForPeer } from '../../../codec/wire/error-detail.js';
+import { CallStarts } from '../../../core/call-starts.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { shortId } from '../../../core/short-id.js';
 import { Cancellation } from '../../../lib/async/cancellation.js';
 import { NO_BYTES } from '../../../lib/binary/bytes.js';
 import { ChurningMap } from '../../../lib/collections/churning-map.js';
-import { CallStarts } from '../../../ports/call-starts.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerCallContext, PeerHandlers } from '../../../ports/peer-transport.js';

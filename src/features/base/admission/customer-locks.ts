@@ -1,6 +1,6 @@
+import { watchCaller } from '../../../core/call-end.js';
 import type { CallContext } from '../../../core/customer-store.js';
 import { KeyedQueue } from '../../../lib/async/keyed-queue.js';
-import { watchCaller } from '../../../ports/call-end.js';
 import type { Clock } from '../../../ports/clock.js';
 
 /** Runs one task at a time for each customer. A call that has to wait gives up its place, so other customers go on. */

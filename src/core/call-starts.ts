@@ -1,7 +1,11 @@
 import type { CancelSignal } from '../lib/async/cancellation.js';
 import { WaitingLine } from '../lib/async/waiting-line.js';
-import { watchCaller } from './call-end.js';
-import type { Clock } from './clock.js';
+import { type Timers, watchCaller } from './call-end.js';
+
+/** The part of a `Clock` that paces new calls. */
+interface Clock extends Timers {
+  readonly scheduler: { admitCall(): boolean; addCallStart(step: () => void): void };
+}
 
 /**
  * Starts the calls of one connection in their order of arrival. They start at once until the node has spent a turn's
@@ -29,9 +33,8 @@ export class CallStarts {
   }
 
   #planStep(): void {
-    const { scheduler } = this.#clock;
     this.#isStepPlanned = true;
-    scheduler.add(scheduler.lane('newCall'), () => {
+    this.#clock.scheduler.addCallStart(() => {
       const start = this.#waiting.takeFirst();
       if (start === undefined) this.#isStepPlanned = false;
       // Plan a step after the last call too, so that a new call cannot overtake it.

@@ -1,18 +1,26 @@
-import type { CallContext } from '../core/customer-store.js';
 import type { CancelSignal } from '../lib/async/cancellation.js';
 import { onAbort } from '../lib/async/on-abort.js';
 import type { CallerWatch } from '../lib/async/waiting-line.js';
-import { callerCancelled, deadlinePassed } from './call-checks.js';
-import type { Cancel, Clock } from './clock.js';
+import type { CallContext } from './customer-store.js';
+import { RingfoldError } from './errors.js';
+
+/** The part of a `Clock` that enforces a deadline. */
+export interface Timers {
+  monotonicMs(): number;
+  schedule(delayMs: number, task: () => void): () => void;
+}
 
 type Caller = Pick<CallContext, 'deadlineMs' | 'signal' | 'cancellation'>;
 
 // Made once, because a flood leaves by the thousand.
-const CANCELLED = callerCancelled();
-const EXPIRED = deadlinePassed();
+export const CANCELLED = new RingfoldError('CANCELLED', 'the caller cancelled');
+const EXPIRED = new RingfoldError(
+  'DEADLINE_EXCEEDED',
+  'the deadline passed while the call waited in a queue',
+);
 
 /** Takes a call out of a queue with CANCELLED or DEADLINE_EXCEEDED. It starts to watch only if the call has to wait. */
-export function watchCaller(caller: Caller, clock: Clock): CallerWatch {
+export function watchCaller(caller: Caller, clock: Timers): CallerWatch {
   return (leave) => {
     let end: CallEnd | undefined;
     end = new CallEnd(caller, clock, () => leave(end?.isDeadlinePassed ? EXPIRED : CANCELLED));
@@ -33,10 +41,10 @@ export class CallEnd {
   isDeadlinePassed = false;
   private readonly signals: readonly (CancelSignal | undefined)[];
   private readonly onEnd: () => void;
-  private readonly cancelTimer: Cancel | undefined;
+  private readonly cancelTimer: (() => void) | undefined;
 
   /** Calls `onEnd` at once if the call has ended already. */
-  constructor(caller: Caller, clock: Clock, onEnd: () => void, stopping?: AbortSignal) {
+  constructor(caller: Caller, clock: Timers, onEnd: () => void, stopping?: AbortSignal) {
     const { deadlineMs } = caller;
     this.signals = [caller.cancellation ?? caller.signal, stopping];
     this.onEnd = onEnd;

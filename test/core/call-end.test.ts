@@ -1,10 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { watchCaller } from '../../src/core/call-end.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { Cancellation } from '../../src/lib/async/cancellation.js';
 import { KeyedQueue } from '../../src/lib/async/keyed-queue.js';
 import { Semaphore } from '../../src/lib/async/semaphore.js';
-import { watchCaller } from '../../src/ports/call-end.js';
 import { TimeSlice } from '../../src/ports/time-slice.js';
 import { ManualClock } from '../support/manual-clock.js';
 
