@@ -45,7 +45,7 @@ export interface ErasureMark extends KeyRange {
 export function unconfirmed(done: string, thrown: unknown): RingfoldError {
   const { code, message, details } = RingfoldError.from(thrown);
   const text = `${done}, but the nodes have not confirmed that their files are clear: ${message}`;
-  return new RingfoldError(code, text, { cause: thrown, details });
+  return new RingfoldError(code, text, { cause: thrown, details: { ...details, outcome: 'done' } });
 }
 
 /** Returns a report in the form that the client, the command line and HTTP show. */

@@ -86,6 +86,13 @@ export function failedStepError(thrown: unknown): unknown {
   });
 }
 
+/** Returns the lasting refusal behind an unknown outcome, or else the error. It is for callers whose repeats are harmless. */
+export function refusalBehind(thrown: unknown): RingfoldError {
+  const error = RingfoldError.from(thrown);
+  const { cause, details } = error;
+  return details.outcome === 'unknown' && cause instanceof RingfoldError && !cause.retryable ? cause : error;
+}
+
 export interface Advice {
   readonly text?: string;
   readonly appendId?: string;

@@ -3,6 +3,7 @@ import { onTestFinished } from 'vitest';
 import { EXCHANGE, type ExchangeFrame } from '../../src/api/exchange.js';
 import type { OrError } from '../../src/codec/method.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { errorToStatus } from '../../src/server/error-mapping.js';
 
 type Stream = ServerDuplexStream<OrError<ExchangeFrame>, Buffer>;
 
@@ -11,7 +12,11 @@ type Stream = ServerDuplexStream<OrError<ExchangeFrame>, Buffer>;
  * @returns its address
  */
 export async function scriptedNode(
-  answer: (frame: ExchangeFrame, write: (bytes: Buffer) => void) => void,
+  answer: (
+    frame: ExchangeFrame,
+    write: (bytes: Buffer) => void,
+    fail: (error: RingfoldError) => void,
+  ) => void,
 ): Promise<string> {
   const server = new Server({ 'grpc.max_send_message_length': -1 });
   const exchange = {
@@ -31,7 +36,11 @@ export async function scriptedNode(
         stream.on('end', () => stream.end());
         stream.on('data', (frame: OrError<ExchangeFrame>) => {
           if (frame instanceof RingfoldError) throw frame;
-          answer(frame, (bytes) => stream.write(bytes));
+          answer(
+            frame,
+            (bytes) => stream.write(bytes),
+            (error) => stream.emit('error', errorToStatus(error)),
+          );
         });
       },
     },

@@ -1,5 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
+import { EXCHANGE } from '../../src/api/exchange.js';
 import { connect } from '../../src/client/connect.js';
 import type { CallOptions, Client } from '../../src/client/types.js';
 import { OPEN_GATE } from '../../src/core/access/authentication-gate.js';
@@ -7,14 +8,16 @@ import { type ErrorCode, type ErrorDetails, RingfoldError } from '../../src/core
 import { createModel } from '../../src/core/model/model.js';
 import { NOT_DONE } from '../../src/core/write-outcome.js';
 import { startHttpServer } from '../../src/server/http/http-server.js';
+import { RetriedWrites } from '../../src/tools/import/write/retried-writes.js';
 import { run } from '../support/command-line.js';
 import type { FakeClient } from '../support/fake-client.js';
-import { FakeCustomerStore } from '../support/fake-customer-store.js';
+import { FakeCustomerStore, failing } from '../support/fake-customer-store.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { grpcPairs } from '../support/grpc-pair.js';
 import { askHttp } from '../support/http-api.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { type Step, scriptWrites } from '../support/scripted-writes.js';
+import { scriptedNode } from './scripted-node.js';
 
 const pairs = grpcPairs();
 const tagged = { type: 'tagged', data: { tag: 'new' } };
@@ -138,9 +141,8 @@ it('the command names its own option', async () => {
   );
 });
 
-it('HTTP gives a write without a key one that makes its repeat safe', async () => {
+async function httpNode(...steps: Step[]) {
   const store = new FakeCustomerStore();
-  const steps: Step[] = ['lose the answer'];
   scriptWrites(store, () => steps.shift());
   const server = await startHttpServer({
     gate: OPEN_GATE,
@@ -156,10 +158,45 @@ it('HTTP gives a write without a key one that makes its repeat safe', async () =
     consoleDirectory: '',
   });
   onTestFinished(() => server.close(0));
+  return { store, server };
+}
+
+it('HTTP gives a write without a key one that makes its repeat safe', async () => {
+  const { server } = await httpNode('lose the answer');
   const post = (headers = {}) =>
     askHttp(server.url, 'POST /v1/customers/ana/events', { json: tagged, headers });
   const { status, json } = await post();
   expect({ status, outcome: json.details.outcome }).toEqual({ status: 503, outcome: 'unknown' });
   expect(json.detail).toContain(`Idempotency-Key ${json.details.appendId}`);
   expect((await post({ 'idempotency-key': json.details.appendId })).json).toMatchObject({ repeated: true });
+});
+
+it('HTTP does not deny a write at its deadline, nor a removal in a failover', async () => {
+  const { store, server } = await httpNode('hang');
+  const late = await askHttp(server.url, 'POST /v1/customers/ana/events?deadlineMs=1', { json: tagged });
+  expect(late).toMatchObject({ status: 504, json: { details: { outcome: 'unknown' } } });
+  store.before = failing('remove', 1, () => new RingfoldError('UNAVAILABLE', 'the leader has changed'));
+  const removal = await askHttp(server.url, 'DELETE /v1/customers/ana');
+  expect(removal).toMatchObject({ status: 503, json: { details: { outcome: 'unknown' } } });
+});
+
+it('a refusal that ends the shared stream does not deny the writes that run on it', async () => {
+  let frames = 0;
+  const address = await scriptedNode(({ calls: [call] }, write, fail) => {
+    const error = new RingfoldError('UNAUTHENTICATED', 'the account was revoked');
+    if (++frames === 2) fail(error);
+    else write(EXCHANGE.responseSerialize([{ id: call!.id, kind: 'error', error }]));
+  });
+  await using client = connect({ address, discover: false });
+  expect(await failureOf(client.append('ana', tagged))).toMatchObject({ code: 'UNAUTHENTICATED' });
+  expect(await failureOf(client.append('ana', tagged))).toMatchObject({
+    code: 'UNAVAILABLE',
+    details: { outcome: 'unknown' },
+  });
+});
+
+it('an import takes the refusal of a retry for a bad line, not for an outage', async () => {
+  const { client } = await scripted(new RingfoldError('UNAVAILABLE', 'lost'), last('RULE_REFUSED'));
+  const [outcome] = await new RetriedWrites(client).store.appendMany([{ customerId: 'ana', events: tagged }]);
+  expect(outcome).toMatchObject({ ok: false, error: { code: 'RULE_REFUSED' } });
 });

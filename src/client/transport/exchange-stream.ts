@@ -11,6 +11,7 @@
  * - A node learns the size of a state only when it answers. If the stream is then over its limit for unread answers,
  *   the lookup is refused, and the client asks again.
  */
+
 import { randomUUID } from 'node:crypto';
 import {
   type CallOptions,
@@ -28,6 +29,7 @@ import {
   type ExchangeResults,
 } from '../../api/exchange.js';
 import { type CallOrigin, RingfoldError, withOrigin } from '../../core/errors.js';
+import { mayHaveRun } from '../../core/write-outcome.js';
 import { onAbort } from '../../lib/async/on-abort.js';
 import type { Reply } from '../../lib/async/reply.js';
 import { NO_BYTES } from '../../lib/binary/bytes.js';
@@ -176,6 +178,7 @@ export class ExchangeStream {
   /** The request id of the latest stream. A node logs a call as `<this id>.<the call's id>`. */
   #streamId = '';
   #lastCallId = NOT_SENT;
+  #hasAnswered = false;
   /** The sent calls by id. An abandoned call stays until it is answered, because the node still counts it. */
   private sent = new ChurningMap<number, Call>();
   private cancelled: number[] = [];
@@ -389,6 +392,7 @@ export class ExchangeStream {
     // This stream was dropped, and its ids now belong to other calls.
     if (this.stream !== stream) return;
     this.heardAtMs = performance.now();
+    this.#hasAnswered = true;
     for (const answer of answers) if (answer.kind === 'ended') this.cache?.ended(answer.watches);
     const deliverAll = (slice: readonly ExchangeAnswer[]) => {
       for (const answer of slice) this.deliver(answer);
@@ -427,7 +431,10 @@ export class ExchangeStream {
   private broken(stream: Stream, status: StatusObject): void {
     if (this.stream !== stream) return;
     this.answers.drain();
-    this.failAll(this.errorOf(status));
+    const error = this.errorOf(status);
+    // A node that has served the stream may end it with a refusal, as for a revoked token, while its calls run.
+    const mayDenyCalls = this.#hasAnswered && this.sent.size > 0 && !mayHaveRun(error);
+    this.failAll(mayDenyCalls ? new RingfoldError('UNAVAILABLE', error.message) : error);
   }
 
   /** Drops the stream. Its calls get no answers, and their ids are free. */
@@ -436,6 +443,7 @@ export class ExchangeStream {
     this.stream = undefined;
     this.sent = new ChurningMap();
     this.#lastCallId = NOT_SENT;
+    this.#hasAnswered = false;
     this.cancelled = [];
     this.answers.clear();
     this.untakenFrames = 0;

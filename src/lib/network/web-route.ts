@@ -57,10 +57,12 @@ export class WebRoute {
  */
 function proxyAgent(url: URL, proxy: URL, proxyMsMax: number, closed: AbortSignal): http.Agent {
   const Agent = url.protocol === 'https:' ? HttpsProxyAgent : HttpProxyAgent;
-  const agent: Pick<HttpProxyAgent<string>, 'connect' | 'connectOpts'> & http.Agent = new Agent(
-    proxy,
+  const agent: Pick<HttpProxyAgent<string>, 'connect' | 'connectOpts' | 'proxy'> & http.Agent = new Agent(
+    proxy.origin,
     AGENT_OPTIONS,
   );
+  // The constructor would print the password under DEBUG=*.
+  Object.assign(agent.proxy, { username: proxy.username, password: proxy.password });
   const connect = agent.connect.bind(agent);
   agent.connect = async (request, options) => {
     const late = new AbortController();

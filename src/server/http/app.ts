@@ -11,6 +11,7 @@ import { Readable } from 'node:stream';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { methodNameOf } from '../../api/call.js';
+import { CALLS, type CallName } from '../../api/calls.js';
 import { REQUEST_ID_HEADER } from '../../api/customer-store-service.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../core/access/token-text.js';
 import type { CallContext } from '../../core/customer-store.js';
@@ -28,7 +29,7 @@ import type { HttpEnvironment } from './environment.js';
 import type { HttpRequest, Routes } from './http-request.js';
 import { jsonParts, jsonText, SMALL_TEXT_BYTES } from './json-text.js';
 import { type Audience, openApiDocument } from './openapi.js';
-import type { Operation } from './operation.js';
+import type { Call, Operation } from './operation.js';
 import { operationsOf } from './operations.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
 import {
@@ -44,6 +45,7 @@ import {
 import { httpRequestOf, route } from './routed-request.js';
 import { sessionOf } from './session-cookies.js';
 import { serveSessions } from './session-routes.js';
+import { writeFailure } from './write-requests.js';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 /** The memory reserved for building a page: enough for a full page and the rows that it is made of. */
@@ -181,6 +183,8 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
   });
   const admission = environment.control?.admission;
   const isRead = operation.method === 'GET';
+  const isWrite =
+    !isRead && (CALLS[operation.call ?? (operation.id as CallName)]?.kind ?? 'command') === 'command';
   const isPage = isRead && !operation.isLookup;
   return async (request: FastifyRequest, reply: FastifyReply) => {
     const http = httpRequestOf(request);
@@ -206,8 +210,11 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
       .wait(context.signal)
       ?.then(() => checkStillWanted(context, clock));
     const header = (name: string) => request.headers[name]?.toString();
-    const run = (context: CallContext) =>
-      operation.run(parameters, { body, context, credentials, reply, header, memory, monitored });
+    let call: Call | undefined;
+    const run = (context: CallContext) => {
+      call = { body, context, credentials, reply, header, memory, monitored };
+      return operation.run(parameters, call);
+    };
     if (monitored !== undefined)
       return await monitored.until(toStart?.then(() => run(context)) ?? run(context));
     const admitted = () => admission?.call(context, run) ?? run(context);
@@ -222,7 +229,7 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
       sizeBytes = holdAnswer(http, answer, isRead);
     } catch (thrown) {
       monitor?.end(startedAtMs, { trace }, thrown);
-      throw thrown;
+      throw isWrite ? writeFailure(thrown, call?.appendId) : thrown;
     }
     monitor?.endList(startedAtMs, { trace }, operation.failuresIn?.(answer) ?? [undefined]);
     const turn = beforeCoding(clock, sizeBytes);
@@ -300,10 +307,7 @@ function holdAnswer(request: HttpRequest, answer: unknown, isRead: boolean): num
 }
 
 function tooLate(): RingfoldError {
-  return new RingfoldError(
-    'DEADLINE_EXCEEDED',
-    'there was no answer within deadlineMs; a change may still be applied. Repeat a write with the same Idempotency-Key, and a removal only after a GET',
-  );
+  return new RingfoldError('DEADLINE_EXCEEDED', 'there was no answer within deadlineMs');
 }
 
 function sendProblem(reply: FastifyReply, thrown: unknown, logger: Logger): void {

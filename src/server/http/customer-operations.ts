@@ -17,11 +17,11 @@ import { invalid } from './request-input.js';
 import * as schemas from './schemas.js';
 import { CUSTOMER, FRESHNESS, freshnessOf, PAGE, STREAM, timeMsOf } from './shared-parameters.js';
 import {
+  appendIdOf,
   CHANGE_HEADERS,
   expectationOf,
   proposedEvents,
   revisionsJson,
-  withAppendId,
 } from './write-requests.js';
 
 const atRevision = schemas.count.optional().describe('Use the state after this revision.');
@@ -125,12 +125,11 @@ function appendEvents({ calls }: HttpEnvironment): Operation {
       const request = {
         customerId: id,
         aggregateType: aggregate,
+        appendId: appendIdOf(call),
         expected: expectationOf(call),
         events: proposedEvents([call.body].flat()),
       };
-      const appended = await withAppendId(call, (appendId) =>
-        calls.append({ ...request, appendId }, call.context),
-      );
+      const appended = await calls.append(request, call.context);
       const { firstRevision, lastRevision, repeated, sessionToken } = appended;
       // If stages have dropped all events, only an exact expectation gives the stream's revision.
       if (firstRevision <= lastRevision || request.expected.kind === 'exact')

@@ -25,6 +25,8 @@ export interface Call<Body = unknown> {
   readonly memory: CallMemory;
   /** A stream reports its messages here. */
   readonly monitored: Pick<MonitoredStream, 'respond'> | undefined;
+  /** Set once a write has its id. */
+  appendId?: Uint8Array;
   /** @param name in lower case */
   header(name: string): string | undefined;
 }

@@ -14,13 +14,13 @@ import { invalid } from './request-input.js';
 import * as schemas from './schemas.js';
 import { CUSTOMER, FRESHNESS, freshnessOf } from './shared-parameters.js';
 import {
+  appendIdOf,
   CHANGE_HEADERS,
   expectationOf,
   IDEMPOTENCY_HEADER,
   jsonBytes,
   proposedEvents,
   revisionsJson,
-  withAppendId,
 } from './write-requests.js';
 
 const VALUE = { ...CUSTOMER, name: z.string().min(1).describe("The value's name.") };
@@ -200,8 +200,6 @@ async function write(
   change: Omit<WriteRequest, 'appendId'>,
   call: Call,
 ): Promise<schemas.Written> {
-  const { streams, ...result } = await withAppendId(call, (appendId) =>
-    calls.write({ ...change, appendId }, call.context),
-  );
+  const { streams, ...result } = await calls.write({ ...change, appendId: appendIdOf(call) }, call.context);
   return { appends: streams.map(revisionsJson), ...result };
 }

@@ -3,6 +3,7 @@
 import { checkEventCount } from '../../codec/wire/append.js';
 import { checkEventType } from '../../core/check-names.js';
 import type { AppendResult, ExpectedRevision, ProposedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { adviceToRepeat, WriteAttempts } from '../../core/write-outcome.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
@@ -39,23 +40,24 @@ export function expectationOf(call: Call): ExpectedRevision {
   return { kind: 'exact', revision: Number(digits) };
 }
 
-/** Runs a write. One without a key gets a new append id, so that its error can say how to repeat it safely. */
-export async function withAppendId<Result>(
-  call: Call,
-  write: (appendId: Uint8Array) => Promise<Result>,
-): Promise<Result> {
-  const appendId = appendIdOf(call);
-  try {
-    return await write(appendId);
-  } catch (thrown) {
-    const attempts = new WriteAttempts();
-    const advice = () => adviceToRepeat('the Idempotency-Key', uuidText(appendId));
-    throw attempts.finalError(attempts.failed(thrown), advice);
-  }
+/** Returns the error of a request that writes. It says if the outcome is unknown, and how to repeat the write safely. */
+export function writeFailure(thrown: unknown, appendId: Uint8Array | undefined): unknown {
+  if (!(thrown instanceof RingfoldError) || thrown.details.outcome === 'done') return thrown;
+  const attempts = new WriteAttempts();
+  return attempts.finalError(attempts.failed(thrown), () =>
+    appendId === undefined
+      ? { text: 'Repeat a removal only after a GET, because a repeat also removes what was appended since.' }
+      : adviceToRepeat('the Idempotency-Key', uuidText(appendId)),
+  );
 }
 
-function appendIdOf(call: Call): Uint8Array {
-  const key = call.header('idempotency-key');
+/** A write without a key gets a new append id, so that its error can name one. */
+export function appendIdOf(call: Call): Uint8Array {
+  call.appendId ??= appendIdOfKey(call.header('idempotency-key'));
+  return call.appendId;
+}
+
+function appendIdOfKey(key: string | undefined): Uint8Array {
   if (key === undefined) return timedUuid(randomUuid(), Date.now());
   // Node.js reads each byte of a header as one character.
   const id = keyedUuid(Buffer.from(key, 'latin1'), LIMITS.appendKeyBytesMax);

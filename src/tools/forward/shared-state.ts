@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import type { CallOptions, Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { CHECKPOINT_VALUE, PAUSE_VALUE, SEGMENT_VALUE, stateCustomerId } from '../../core/forwarder-state.js';
+import { refusalBehind } from '../../core/write-outcome.js';
 
 interface Pause {
   /** A digest of the URL, so that a new receiver does not inherit the pause. */
@@ -100,5 +101,5 @@ export class SharedState {
 }
 
 function ignoreConflict(thrown: unknown): undefined {
-  if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
+  if (refusalBehind(thrown).code !== 'REVISION_CONFLICT') throw thrown;
 }

@@ -12,6 +12,7 @@
  * - A node's disk fails, and that node repeats the write on another. The import does not see that retry.
  * - The account restores the lines of an export, but may not read their streams.
  */
+
 import { type HeadLookupOptions, PAST_THE_END } from '../../../client/calls/head-lookup.js';
 import type { ImportedProfileReport, Report, ReportResult } from '../../../client/report-types.js';
 import { watchRetries } from '../../../client/transport/watch-retries.js';
@@ -27,6 +28,7 @@ import type {
 } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { LIST_FIELD } from '../../../core/shop/profile/lists/list-row.js';
+import { refusalBehind } from '../../../core/write-outcome.js';
 import { mapInBatches } from '../../../lib/async/batches.js';
 import { canonicalJson } from '../../../lib/json/canonical-json.js';
 import { uuidText } from '../../../lib/uuid/uuid.js';
@@ -67,12 +69,11 @@ export class RetriedWrites {
   /** @param report names its customer by id */
   async report(report: Report | ImportedProfileReport, options?: CallOptions): Promise<ReportResult> {
     const imported = 'import' in report ? report.import : undefined;
-    if (imported?.isDryRun || imported?.address) return await this.#client.report(report, options);
+    const send = () => watchRetries(options, (watched) => this.#client.report(report, watched));
+    if (imported?.isDryRun || imported?.address) return (await send()).result;
     const name = { customerId: report.customerId!, aggregate: 'customer' };
     const heads = await this.#lookUpHeads([name], options);
-    const { result, wasRetried } = await watchRetries(options, (watched) =>
-      this.#client.report(report, watched),
-    );
+    const { result, wasRetried } = await send();
     this.#heads.delete(streamOf(name));
     if (!wasRetried || result.status === 'suppressed') return result;
     // The node chooses a report's append ids, so only the metadata identifies its events.
@@ -108,7 +109,9 @@ export class RetriedWrites {
     return result.map((outcome, at) => {
       const stream = streamOf(items[at]!);
       const head = heads.get(stream);
-      if (!outcome.ok || head === undefined || outcome.lastRevision < outcome.firstRevision) return outcome;
+      // One bad line must not end the import as an outage does. The ids are stable, so importing it again is safe.
+      if (!outcome.ok) return { ...outcome, error: refusalBehind(outcome.error) };
+      if (head === undefined || outcome.lastRevision < outcome.firstRevision) return outcome;
       // biome-ignore lint/complexity/useMathMinMax: `Math.max` refuses bigints.
       this.#raiseHead(stream, outcome.lastRevision > head ? outcome.lastRevision : head);
       if (!wasRetried || outcome.firstRevision <= head || removed.has(items[at]!)) return outcome;
