@@ -20,6 +20,8 @@ x-node: &node
   restart: unless-stopped
   # A stopping node may need 20 s for its calls and waiting webhooks. Compose would kill it after 10.
   stop_grace_period: 30s
+  # A node sizes its heap and caches by this limit. See docs/reference/sizing.md.
+  mem_limit: ${NODE_MEMORY:-1g}
   init: true
   working_dir: /model
 
