@@ -28,6 +28,7 @@ import { isConsoleFile, serveConsole } from './console-files.js';
 import type { HttpEnvironment } from './environment.js';
 import type { HttpRequest, Routes } from './http-request.js';
 import { jsonParts, jsonText, SMALL_TEXT_BYTES } from './json-text.js';
+import { PAGE_BUILD_BYTES } from './limits.js';
 import { type Audience, openApiDocument } from './openapi.js';
 import type { Call, Operation } from './operation.js';
 import { operationsOf } from './operations.js';
@@ -48,8 +49,6 @@ import { serveSessions } from './session-routes.js';
 import { writeFailure } from './write-requests.js';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
-/** The memory reserved for building a page: enough for a full page and the rows that it is made of. */
-const PAGE_BUILD_BYTES = 3 * 1024 * 1024;
 const COMMON_HEADERS = {
   'cache-control': 'no-store',
   'x-content-type-options': 'nosniff',

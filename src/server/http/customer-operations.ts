@@ -1,13 +1,14 @@
 import { z } from 'zod';
 import { checkEventCount } from '../../codec/wire/append.js';
 import { asOfMoments } from '../../core/as-of.js';
-import type { GetRequest, ReadBatch, RecordedEvent } from '../../core/customer-store.js';
+import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parsePath, pathText } from '../../core/model/path-text.js';
 import { eventPath, NOT_REDACTED } from '../../core/redaction.js';
 import { NO_BYTES, utf8Bytes } from '../../lib/binary/bytes.js';
 import { momentText, parseLastMoment } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
+import { eventPage } from './event-page.js';
 import { eventJson, StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import { withHint } from './other-aggregates.js';
@@ -158,7 +159,7 @@ function listEvents({ calls, limits }: HttpEnvironment): Operation {
       ...FRESHNESS,
     },
     answer: schemas.EventPage,
-    async run(parameters, { context }) {
+    async run(parameters, { context, memory }) {
       const { id, aggregate, direction, fromRevision, toRevision, limit, pageToken = '' } = parameters;
       if (!/^\d{0,15}$/.test(pageToken)) throw invalid('the pageToken is not from a page of events');
       const request = {
@@ -171,29 +172,11 @@ function listEvents({ calls, limits }: HttpEnvironment): Operation {
         limit: limit + 1,
         ...freshnessOf(parameters),
       };
-      return await pageOf(calls.read(request, context), limit, limits.pageBytesMax);
+      const bounds = { limit, bytesMax: limits.pageBytesMax, memory };
+      const { next, ...page } = await eventPage(calls.read(request, context), bounds);
+      return { ...page, nextPageToken: next && String(next.revision) };
     },
   });
-}
-
-async function pageOf(
-  batches: AsyncIterable<ReadBatch>,
-  limit: number,
-  bytesMax: number,
-): Promise<schemas.EventPage> {
-  const events: RecordedEvent[] = [];
-  let sizeBytes = 0;
-  let lastRevision: number | undefined;
-  for await (const batch of batches) {
-    lastRevision ??= batch.lastRevision;
-    for (const event of batch.events) {
-      sizeBytes += event.data.length + event.metadata.length;
-      if (events.length === limit || (events.length > 0 && sizeBytes > bytesMax))
-        return { events: events.map(eventJson), lastRevision, nextPageToken: String(event.revision) };
-      events.push(event);
-    }
-  }
-  return { events: events.map(eventJson), lastRevision };
 }
 
 function explainValue({ calls }: HttpEnvironment): Operation {

@@ -22,5 +22,8 @@ export const HTTP_LIMITS = {
 
 export type HttpLimits = typeof HTTP_LIMITS;
 
+/** The memory reserved for building a page: enough for a full page and the rows that it is made of. */
+export const PAGE_BUILD_BYTES = 3 * 1024 * 1024;
+
 /** How often a stream sends a keep-alive comment. Proxies often close a connection after 30 or 60 silent seconds. */
 export const KEEP_ALIVE_INTERVAL_MS = 15_000;

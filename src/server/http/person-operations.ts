@@ -12,6 +12,7 @@ import { personToRemove } from '../../core/shop/person-to-remove.js';
 import { isContactKind } from '../../core/shop/possibly-related-customers.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
+import { eventPage } from './event-page.js';
 import { eventJson, orderJson, storedJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import { withHint } from './other-aggregates.js';
@@ -120,7 +121,7 @@ function listPersonEvents({ calls, limits }: HttpEnvironment): Operation {
       ...PAGE,
     },
     answer: schemas.PersonEvents,
-    async run({ id, aggregate, direction, limit, pageToken = '' }, { context }) {
+    async run({ id, aggregate, direction, limit, pageToken = '' }, { context, memory }) {
       checkCustomerId(id);
       const request = {
         customerId: id,
@@ -128,24 +129,15 @@ function listPersonEvents({ calls, limits }: HttpEnvironment): Operation {
         direction,
         limit: Number.POSITIVE_INFINITY,
       };
-      const events: RecordedEvent[] = [];
-      let [hasBegun, sizeBytes] = [pageToken === '', 0];
-      for await (const batch of calls.readPerson(
-        { ...request, consistency: 'linearizable', sessionToken: '' },
-        context,
-      ))
-        for (const event of batch.events) {
-          // The token names an event, because a count would shift with every append and link.
-          hasBegun ||= tokenOf(event) === pageToken;
-          if (!hasBegun) continue;
-          sizeBytes += event.data.length + event.metadata.length;
-          if (events.length === limit || (events.length > 0 && sizeBytes > limits.pageBytesMax))
-            return { events: events.map(eventJson), nextPageToken: tokenOf(event) };
-          events.push(event);
-        }
-      if (!hasBegun)
+      const { events, next } = await eventPage(
+        calls.readPerson({ ...request, consistency: 'linearizable', sessionToken: '' }, context),
+        { limit, bytesMax: limits.pageBytesMax, memory },
+        // The token names an event, because a count would shift with every append and link.
+        (event) => pageToken === '' || tokenOf(event) === pageToken,
+      );
+      if (pageToken !== '' && events.length === 0)
         throw invalid('the pageToken names no event of this person any more: begin with the first page');
-      return { events: events.map(eventJson) };
+      return { events, nextPageToken: next && tokenOf(next) };
     },
   });
 }
