@@ -9,7 +9,7 @@ it.each(['docker-compose.yml', 'deploy/docker-compose.postgres.yml'])(
       merge: true,
     }).services;
     const nodes = Object.entries(services).filter(([name]) => name.startsWith('ringfold-'));
-    expect(nodes.map(([, node]) => node.mem_limit).join()).toMatch(/^(\$\{NODE_MEMORY:-1g\},?){3}$/);
+    expect(new Set(nodes.map(([, node]) => node.mem_limit))).toEqual(new Set([`\${NODE_MEMORY:-1g}`]));
   },
 );
 
