@@ -138,7 +138,8 @@ async function startPort(
   const listen = httpAddressOf(config, plane);
   if (listen === undefined) return undefined;
   if (config[option] !== '') return await startHttpServer({ ...options, listen });
-  const { port } = parseHostPort(listen)!;
+  // A default port past 65535 is not available either.
+  const port = parseHostPort(listen)?.port ?? Number.NaN;
   const isReserved = reservedPorts.includes(port) || requiredHttpAddresses(config).includes(listen);
   try {
     if (port === 0 || !isReserved) return await startHttpServer({ ...options, listen });
