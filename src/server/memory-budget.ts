@@ -17,6 +17,7 @@
  */
 
 import { getHeapStatistics } from 'node:v8';
+import { CANCELLED } from '../core/call-end.js';
 import { CallStarts } from '../core/call-starts.js';
 import type { AnswerRoom } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
@@ -243,11 +244,13 @@ export class ConnectionMemory implements AnswerRoom {
     for (const build of this.builds) {
       if (build.call !== call) continue;
       this.builds.delete(build);
-      build.reject(callerCancelled());
+      build.reject(CANCELLED);
     }
   }
 
   close(): void {
+    for (const build of this.builds) build.reject(CANCELLED);
+    this.builds.clear();
     for (const call of [...this.calls]) call.close();
     this.expireReservations();
     this.budget.disconnect(this);

@@ -34,6 +34,7 @@ import { type FoldedState, headOf } from '../../core/stream/records.js';
 import type { MarkedPosition } from '../../core/stream/term-marks.js';
 import { andThen } from '../../lib/async/reply.js';
 import type { RequestTrace } from '../../lib/async/request-trace.js';
+import { Semaphore } from '../../lib/async/semaphore.js';
 import { checkStillWanted } from '../../ports/call-checks.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import { TimeSlice } from '../../ports/time-slice.js';
@@ -49,7 +50,7 @@ import type { Caller } from './long-fold.js';
 import type { Found, Lookups } from './lookup.js';
 import { expectReading, readCustomer } from './read-customer.js';
 import type { Positions } from './session-positions.js';
-import { expectRead, readStream } from './stream-reader.js';
+import { expectRead, type ReadPace, readStream } from './stream-reader.js';
 
 /** A read whose session token was decoded. */
 export type PlacedRead<Request> = Request & {
@@ -60,6 +61,9 @@ export type PlacedRead<Request> = Request & {
   /** A state that was recorded later counts as modified: before a restore, its revision may have been another state. */
   comparableUntilMs?: number;
 };
+
+/** Scans of one partition's disk for reads of events. Their rows arrive together, and are checked without a pause. */
+const SCANS_AT_ONCE_MAX = 8;
 
 type ReadContext = Caller & Pick<CallContext, 'room'>;
 
@@ -72,6 +76,7 @@ export class CustomerReads {
   private readonly model: Model;
   private readonly positions: Positions;
   private readonly lookups: Lookups;
+  readonly #scans = new Semaphore(SCANS_AT_ONCE_MAX);
   private readonly newest: (event: RecordedEvent) => RecordedEvent;
 
   constructor(copy: PartitionCopy, model: Model, positions: Positions, lookups: Lookups) {
@@ -137,7 +142,7 @@ export class CustomerReads {
   ): AsyncIterable<ReadBatch> {
     const { copy, newest, model } = this;
     const trace = context?.trace;
-    const slice = new TimeSlice(copy.clock, 'read', context);
+    const pace = this.#paceOf(context);
     const loading = this.#preload(hash, trace, (hold) => {
       const address = customerAddress('', request.customerId, hash);
       const head =
@@ -151,7 +156,7 @@ export class CustomerReads {
       const head = headOf(await withRows(copy, () => copy.customer(address)), request.aggregateType);
       // Stored events need no model. Without any, an unknown aggregate is probably misspelt.
       if (head === undefined) return void model.aggregate(request.aggregateType);
-      for await (const { events, lastRevision } of readStream(copy, address, head, request, slice))
+      for await (const { events, lastRevision } of readStream(copy, address, head, request, pace))
         yield { events: request.asStored ? events : events.map(newest), lastRevision };
     });
   }
@@ -285,8 +290,7 @@ export class CustomerReads {
     const { head, fromRevision, target } = rest;
     const limit = target.lastRevision - fromRevision + 1;
     const read = { ...request, direction: 'forwards', fromRevision, limit } as const;
-    const slice = new TimeSlice(this.copy.clock, 'read');
-    for await (const { events, lastRevision } of readStream(this.copy, address, head, read, slice)) {
+    for await (const { events, lastRevision } of readStream(this.copy, address, head, read, this.#paceOf())) {
       const lateAt = events.findIndex(({ recordedAtMs }) => recordedAtMs > target.recordedAtMsMax);
       yield { events: lateAt === -1 ? events : events.slice(0, lateAt), lastRevision };
       if (lateAt !== -1) return;
@@ -323,6 +327,15 @@ export class CustomerReads {
     return this.positions.sessionToken(
       consistency === 'linearizable' ? this.copy.log.visibleIndexOf?.(hash) : undefined,
     );
+  }
+
+  #paceOf(context?: CallContext): ReadPace {
+    const { clock, remote } = this.copy;
+    return {
+      slice: new TimeSlice(clock, 'read', context),
+      scan: (read) =>
+        remote === undefined ? this.#scans.run(read, context && watchCaller(context, clock)) : read(),
+    };
   }
 
   /** Throws if a split has moved the customer away since the request arrived. */
@@ -384,7 +397,8 @@ export class CustomerReads {
   ): GetResult | Promise<GetResult> {
     // On a remote store most folds wait for their rows, and many must share one query.
     const folds = this.copy.remote === undefined ? context?.room?.folds : undefined;
-    if (!folds?.isFull) {
+    // A barrier releases many lookups at once, and each fold has a head start. So a port's folds count as new calls.
+    if (!folds?.isFull && (context?.room === undefined || this.copy.clock.scheduler.admitCall())) {
       const result = this.fold(request, aggregate, hash, context);
       return folds !== undefined && result instanceof Promise ? folds.run(() => result) : result;
     }
@@ -393,7 +407,7 @@ export class CustomerReads {
       await scope.nextSlice();
       return await this.fold(request, aggregate, hash, context);
     };
-    return folds.run(foldInTurn, watchCaller(context!, this.copy.clock));
+    return folds?.run(foldInTurn, watchCaller(context!, this.copy.clock)) ?? foldInTurn();
   }
 
   private fold(

@@ -21,11 +21,16 @@ const STEP_BYTES_MIN = 4 * 1024;
 /** A read of up to this many events from the start of a commit needs no scan. */
 const KEYED_EVENTS_MAX = 64;
 
+/** Shares the node between a call's read and other work. */
+export interface ReadPace {
+  readonly slice: TimeSlice;
+  scan(read: () => Promise<readonly Row[]>): Promise<readonly Row[]>;
+}
+
 /**
  * The events of one stream in batches, as of the call: what is appended later is not sent. No iterator is held between
  * batches.
  *
- * @param slice the time of the call that reads
  * @throws INVALID_ARGUMENT for a revision that was not retained, CUSTOMER_REMOVED when the stream is removed or
  * truncated meanwhile, STORAGE_DAMAGED when a commit is missing
  */
@@ -34,7 +39,7 @@ export async function* readStream(
   address: CustomerAddress,
   head: StreamHead,
   request: ReadRequest,
-  slice?: TimeSlice,
+  pace?: ReadPace,
 ): AsyncGenerator<ReadBatch> {
   await withRows(source, () => checkRetained(source, address, head, request));
   const reverse = request.direction === 'backwards';
@@ -49,8 +54,9 @@ export async function* readStream(
     let events: Iterable<RecordedEvent> | undefined = reverse ? keyed?.reverse() : keyed;
     if (events === undefined) {
       const range = await rangeFrom(source, address, head, next, reverse);
-      const rows = await readRows(source, range, reverse, Math.min(left, rowsMax));
-      if (slice !== undefined && sizeBytesOf(rows) >= STEP_BYTES_MIN) await slice.next();
+      const read = () => readRows(source, range, reverse, Math.min(left, rowsMax));
+      const rows = await (pace?.scan(read) ?? read());
+      if (pace !== undefined && sizeBytesOf(rows) >= STEP_BYTES_MIN) await pace.slice.next();
       events = eventsOf(rows, next, reverse);
       rowsMax = rowsPerBatchLike(rows);
     }

@@ -3,6 +3,7 @@ import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
+import { ABORTED } from '../../lib/async/cancellation.js';
 import { isLocalConnection } from '../../lib/network/local-connection.js';
 import type { ConnectionMemory } from '../memory-budget.js';
 import type { OpenPort } from '../open-port.js';
@@ -38,8 +39,8 @@ export class HttpConnection {
 function peerOf(socket: Socket): Peer {
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
-  if (socket.destroyed) closing.abort();
-  else socket.once('close', () => closing.abort());
+  if (socket.destroyed) closing.abort(ABORTED);
+  else socket.once('close', () => closing.abort(ABORTED));
   const name =
     socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate()?.subject?.CN : undefined;
   return {

@@ -7,6 +7,7 @@
  * and a slow subscriber holds back one stream instead of one for each node. The extra hop doubles the traffic. With
  * three nodes on one machine, it costs about 5 % of the rate; separate machines were not measured.
  */
+
 import { DATA_CALLS } from '../../api/data-calls.js';
 import { type Checkpoint, decodeCheckpoint, decodeCursor, OFFER_LENGTH_MAX } from '../../codec/checkpoint.js';
 import { isBehindTruncation, offering, pastTruncations } from '../../codec/truncated-checkpoint.js';
@@ -18,6 +19,7 @@ import type {
   SubscriptionStep,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { ABORTED } from '../../lib/async/cancellation.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
 import { nodeIsJoining, nodeIsStopping } from '../../ports/call-checks.js';
 import { within } from '../../ports/clock.js';
@@ -94,13 +96,13 @@ export class RoutedSubscription {
   async *steps(): AsyncGenerator<SubscriptionStep> {
     const { engine, clock, stopping } = this.routes;
     const onEnd = () => {
-      this.ending.abort();
+      this.ending.abort(ABORTED);
       this.wakeUp.ring();
     };
     const end = new CallEnd(this.context, clock, onEnd, stopping);
     const review = () => {
       this.failure ??= this.whyCutOff();
-      if (this.failure !== undefined) this.ending.abort();
+      if (this.failure !== undefined) this.ending.abort(ABORTED);
       this.sources.reviewSoon();
     };
     const stopFollowing = engine.ownership.follow(review);
@@ -119,7 +121,7 @@ export class RoutedSubscription {
       const offer = pastTruncations(this.sources.checkpoint());
       throw offering(thrown, offer.length <= OFFER_LENGTH_MAX ? offer : undefined);
     } finally {
-      this.ending.abort();
+      this.ending.abort(ABORTED);
       this.sources.close();
       end.close();
       stopFollowing();
@@ -204,7 +206,7 @@ export class RoutedSubscription {
     const answered = await within(this.routes.clock, BEGIN_MAX_MS, answers);
     if (answered !== undefined || this.ending.signal.aborted) return answered;
     this.failure = error();
-    this.ending.abort();
+    this.ending.abort(ABORTED);
     return undefined;
   }
 

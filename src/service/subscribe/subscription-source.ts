@@ -1,6 +1,7 @@
 import { decodeCheckpoint } from '../../codec/checkpoint.js';
 import type { SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { ABORTED } from '../../lib/async/cancellation.js';
 import type { WakeUp } from '../../lib/async/wake-up.js';
 import type { Cursors } from './subscription-start.js';
 
@@ -58,7 +59,7 @@ export class SubscriptionSource {
   /** Drops a waiting step. The next source continues at `checkpoint`. */
   close(): void {
     this.waiting = undefined;
-    this.abort.abort();
+    this.abort.abort(ABORTED);
     // A generator ends only after its current step, so do not wait for it.
     this.steps.return?.().catch(() => undefined);
   }

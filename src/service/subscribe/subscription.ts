@@ -263,6 +263,7 @@ async function stepOf(
     return await ownStepOf(followed, options);
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
+    if (error.code === 'CANCELLED') throw error;
     const next = feeds.slice(feeds.indexOf(followed) + 1).filter(({ feed }) => feed.isBehind);
     const alike = await failingAlike(error, next, options);
     throw blaming(
