@@ -240,6 +240,18 @@ it('a fold of a past state ends with its caller, in the middle of a commit', asy
 });
 
 onEmbeddedEngine(() => {
+  it('many lookups that reach their folds together begin only some of them in that turn', async () => {
+    const room = { check() {}, claim() {} };
+    const early = { asOf: { kind: 'revision', revision: 19 } } as const;
+    const firstTurnCount = Promise.withResolvers<number>();
+    onFolded = () => {
+      if (foldedCount === 1) setImmediate(() => firstTurnCount.resolve(foldedCount));
+    };
+    const states = await Promise.all(Array.from({ length: 200 }, () => lookUp({ room }, early)));
+    expect(states).toEqual(states.map(() => ({ ...WHOLE, count: 20 })));
+    expect(await firstTurnCount.promise).toBeLessThan(foldedCount / 4);
+  });
+
   it("lookups leave the queue of their connection's folds when their callers go, and fold nothing", async () => {
     const room = { folds: new Semaphore(1), check() {}, claim() {} };
     const held = scheduler.holdAfter(200);
