@@ -61,6 +61,8 @@ export function hintOf(
 ): string {
   if (code === 'DEADLINE_EXCEEDED' && deadlineMs !== undefined && deadlineMs < USUAL_DEADLINE_MS_MIN)
     return `--deadline was ${deadlineMs} ms; for seconds, write it like 5s`;
+  // A plain repeat could do the write twice. The message says how to repeat it.
+  if (code === 'DEADLINE_EXCEEDED' && details.outcome === 'unknown') return 'allow more time: --deadline 30s';
   if (code === 'PERMISSION_DENIED' && details.right !== undefined)
     return printable(`an operator can run \`ringfold access grant ${details.account} ${details.right}\``);
   // A node did answer, and its message says what it is waiting for.

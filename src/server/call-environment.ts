@@ -23,6 +23,7 @@ export class OpenCalls {
   private readonly calls = new Set<{ end: End }>();
   /** Calls that end by themselves are only counted, which is cheaper. */
   private countedCalls = 0;
+  #endedBy: RingfoldError | undefined;
 
   get count(): number {
     return this.calls.size + this.countedCalls;
@@ -39,10 +40,13 @@ export class OpenCalls {
     }
     const call = { end };
     this.calls.add(call);
+    // The call was still waiting for its start when the others were ended.
+    if (this.#endedBy !== undefined) queueMicrotask(() => this.calls.has(call) && end(this.#endedBy!));
     return () => this.calls.delete(call);
   }
 
   endAll(reason: RingfoldError): void {
+    this.#endedBy = reason;
     for (const { end } of this.calls) end(reason);
   }
 }

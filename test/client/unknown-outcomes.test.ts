@@ -141,6 +141,35 @@ it('the command names its own option', async () => {
   );
 });
 
+it('the command can repeat the change of a value, and its hint asks for no plain repeat', async () => {
+  const { client, server } = await scripted('lose the answer', last('DEADLINE_EXCEEDED'));
+  const words = ['values', 'ana', 'cart', '--set', '1', '--expected', 'absent'];
+  const { stderr } = await run(words, { client: client as unknown as FakeClient });
+  expect(stderr).not.toContain('try again');
+  const [, appendId] = /--append-id\s+([\w-]{36})/.exec(stderr)!;
+  const again = { client: connect(server.address) as unknown as FakeClient };
+  expect(await run([...words, '--append-id', appendId!], again)).toMatchObject({ exitCode: 0 });
+});
+
+it('Ctrl-C during an append gives the id for its repeat', async () => {
+  const { client, store } = await pairs.open();
+  const ctrlC = new AbortController();
+  scriptWrites(store, () => {
+    ctrlC.abort();
+    return 'hang';
+  });
+  const options = { client: client as unknown as FakeClient, interrupted: ctrlC.signal };
+  expect((await run(['append', 'ana', 'tagged', '{"tag":"new"}'], options)).stderr).toMatch(
+    /^interrupted. The outcome is unknown.\nRepeat it with --append-id [\w-]{36}/,
+  );
+});
+
+it('update advises no second decision', async () => {
+  const { client } = await scripted('lose the answer', last('NOT_OWNER'));
+  const { message, details } = await failureOf(client.update('ana', () => tagged));
+  expect(message).toMatch(new RegExp(`Do not call update again.*${details.appendId}`));
+});
+
 async function httpNode(...steps: Step[]) {
   const store = new FakeCustomerStore();
   scriptWrites(store, () => steps.shift());

@@ -94,6 +94,8 @@ describe.skipIf(cannotInstall)('the installed wheel', () => {
         new RingfoldError('UNAVAILABLE', 'lost'),
         new RingfoldError('REVISION_CONFLICT', 'no', { details }),
       ],
+      silent: ['hang'],
+      'lost-value': ['lose the answer', new RingfoldError('RULE_REFUSED', 'no')],
       'moved-then-silent': [new RingfoldError('NOT_OWNER', 'not here'), 'hang'],
       'electing-then-moved': [new RingfoldError('UNAVAILABLE', 'electing', { details: NOT_DONE }), moved],
     };

@@ -38,3 +38,18 @@ class Outcomes(IsolatedAsyncioTestCase):
 
     async def test_a_conflict_stands_once_the_stream_is_past_the_expected_revision(self) -> None:
         self.assertEqual((await failure_of("lost-then-overtaken")).code, "REVISION_CONFLICT")
+
+    async def test_an_update_that_times_out_in_its_append_has_an_unknown_outcome(self) -> None:
+        async with connect(os.environ["NODE_ADDRESS"]) as client:
+            await client.get("silent")
+            with self.assertRaisesRegex(RingfoldError, "Do not call update again") as raised:
+                await client.update("silent", lambda _: EVENT, timeout=1)
+        self.assertEqual(raised.exception.details["outcome"], "unknown")
+
+    async def test_a_value_takes_the_append_id_of_its_error(self) -> None:
+        async with connect(os.environ["NODE_ADDRESS"]) as client:
+            with self.assertRaises(RingfoldError) as raised:
+                await client.values.put("lost-value", "cart", 1)
+            append_id = raised.exception.details["appendId"]
+            again = await client.values.put("lost-value", "cart", 1, expected="absent", append_id=append_id)
+        self.assertGreater(again, 0)

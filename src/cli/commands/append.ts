@@ -153,9 +153,8 @@ function withAdvice(thrown: unknown, appendId: string): unknown {
     const advice = `Name your own aggregate with \`--aggregate\`. To store any event, add \`--aggregate ${ACTIVITY}\`.\n`;
     return new RingfoldError(code, message.replace(ACTIVITY_ADVICE, advice), { details, cause });
   }
-  if (!thrown.retryable && details.appendId === undefined) return thrown;
-  const [reason] = message.split(`\n${adviceToRepeat('appendId', String(details.appendId)).text}`);
-  return new RingfoldError(code, `${reason}\n${adviceToRepeat('--append-id', appendId).text}`, {
+  if (!thrown.retryable || details.appendId !== undefined) return thrown;
+  return new RingfoldError(code, `${message}\n${adviceToRepeat('--append-id', appendId).text}`, {
     details: { ...details, appendId },
     retryAfterMs,
     cause: thrown,

@@ -5,7 +5,7 @@ import { LIMITS } from '../../core/limits.js';
 import { printable } from '../../lib/text/printable.js';
 import { shorten } from '../../lib/text/shorten.js';
 import { parseDurationMs } from '../../lib/time/duration.js';
-import { parseExpectedVersion } from '../../tools/input/arguments.js';
+import { parseAppendId, parseExpectedVersion } from '../../tools/input/arguments.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
@@ -19,6 +19,7 @@ interface ValuesCommandOptions {
   ttl?: number;
   delete?: boolean;
   expected?: ExpectedVersion;
+  appendId?: string;
 }
 
 /** Longer values are truncated in the list. */
@@ -39,6 +40,11 @@ export function addValuesCommand(program: Command, parts: ProgramParts): void {
       '--expected <version>',
       'with --set or --delete: only if the value has this version, or is absent',
       parseExpectedVersion,
+    )
+    .option(
+      '--append-id <id>',
+      'with --set or --delete: a repeat with the same id changes nothing',
+      parseAppendId,
     )
     .addHelpText('after', EXAMPLES);
   setAction<ValuesCommandOptions, [string, string | undefined]>(command, parts, values);
@@ -66,7 +72,7 @@ async function values(
   customerId: string,
   name: string | undefined,
 ): Promise<ExitCode> {
-  const { set, ttl, expected } = options;
+  const { set, ttl, expected, appendId } = options;
   if (name === undefined && (set !== undefined || options.delete))
     throw new RingfoldError('INVALID_ARGUMENT', `${set === undefined ? '--delete' : '--set'} needs a name`);
   if (ttl !== undefined && set === undefined)
@@ -74,9 +80,9 @@ async function values(
   if (expected !== undefined && set === undefined && !options.delete)
     throw new RingfoldError('INVALID_ARGUMENT', '--expected needs --set or --delete: it is for a change');
   if (name === undefined) return await list(session, customerId);
-  if (set !== undefined) return await put(session, customerId, name, set, { ttlMs: ttl, expected });
+  if (set !== undefined) return await put(session, customerId, name, set, { ttlMs: ttl, expected, appendId });
   return options.delete
-    ? await remove(session, customerId, name, expected)
+    ? await remove(session, customerId, name, { expected, appendId })
     : await show(session, customerId, name);
 }
 
@@ -85,7 +91,7 @@ async function put(
   customerId: string,
   name: string,
   json: string,
-  change: Pick<PutValueOptions, 'ttlMs' | 'expected'>,
+  change: Pick<PutValueOptions, 'ttlMs' | 'expected' | 'appendId'>,
 ): Promise<ExitCode> {
   const value = await readJsonArgument(json, 'the value', session.terminal.stdin);
   const options = { ...session.callOptions, ...change };
@@ -103,12 +109,12 @@ async function remove(
   session: Session,
   customerId: string,
   name: string,
-  expected: ExpectedVersion | undefined,
+  change: Pick<PutValueOptions, 'expected' | 'appendId'>,
 ): Promise<ExitCode> {
   const { callOptions } = session;
   const { before, sessionToken } = await session.withClient(async (client) => {
     const before = await client.values.get(customerId, name, callOptions);
-    return { before, ...(await client.values.delete(customerId, name, { ...callOptions, expected })) };
+    return { before, ...(await client.values.delete(customerId, name, { ...callOptions, ...change })) };
   });
   if (session.settings.json)
     await session.out.line(JSON.stringify({ customerId, name, deleted: before !== undefined, sessionToken }));

@@ -8,6 +8,8 @@ import type { KeyedLock } from './keyed-lock.js';
 
 export const UPDATE_RETRIES_DEFAULT = 10;
 
+const INSTEAD_OF_REPEAT = 'Do not call update again. Pass its events and expected revision to append, with';
+
 export interface UpdateCall<State> {
   customerId: string;
   decide: Decide<State>;
@@ -69,8 +71,9 @@ async function updateOnce<State>(
     return { result: await client.append(customerId, events, { aggregate, expected, ...optionsOf(bounds) }) };
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
-    if (error.code !== 'REVISION_CONFLICT') throw error;
-    return { conflict: error };
+    if (error.code === 'REVISION_CONFLICT') return { conflict: error };
+    error.message = error.message.replace('Repeat it with', INSTEAD_OF_REPEAT);
+    throw error;
   }
 }
 

@@ -199,8 +199,9 @@ export class ConsumerRun {
     if (this.wantsMoreOf(reader)) await reader.read(this.admit);
     pacer.check();
     dispatcher.addDue();
+    await this.progress.forgetPassed(this.window.position(reader.cursor));
+    // Events may have finished during that wait, and a save counts all of them as saved.
     this.position = this.window.position(reader.cursor);
-    await this.progress.forgetPassed(this.position);
     if (
       streams.hasChanges ||
       saved.dueInMs(this.position) <= 0 ||

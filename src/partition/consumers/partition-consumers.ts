@@ -2,6 +2,7 @@ import { decodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ConsumerInventory, ConsumerSettings } from '../../core/consumers.js';
 import { customerHash } from '../../core/hash.js';
+import type { Model } from '../../core/model/model.js';
 import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
 import { type ConsumedStream, writeTargets } from '../../core/stream/consumer-stream-state.js';
 import type { JobHandle, JobRunner } from '../jobs.js';
@@ -74,10 +75,12 @@ export class PartitionConsumers {
 
   /** For a receipt: says which consumer keeps a failed write to one of the customers. Only the leader knows. */
   async keptWrites(isTarget: (customerHash: number) => boolean): Promise<string | undefined> {
-    const { aggregates } = this.shared.environment.model;
+    const { model } = this.shared.environment;
     for (const { name, aggregateTypes } of this.settings) {
-      const lacking = aggregateTypes.find((type) => !aggregates.some((one) => one.type === type));
-      if (lacking !== undefined) {
+      const run = this.#running.entries().find(([consumer]) => consumer.name === name)?.[1];
+      if (!run?.isResumed || run.isEnded) {
+        const lacking = aggregateTypes.find((type) => lacks(model, type));
+        if (lacking === undefined) return `the consumer '${name}' has not loaded its parked writes yet`;
         const scope = new PartitionScope(this.copy);
         if (!(await scope.read(() => hasStoredWrite(scope, name, isTarget)))) continue;
         return (
@@ -85,9 +88,6 @@ export class PartitionConsumers {
           `restore that in the model, or delete the consumer with \`ringfold consumers forget ${name}\``
         );
       }
-      const run = this.#running.entries().find(([consumer]) => consumer.name === name)?.[1];
-      if (!run?.isResumed || run.isEnded)
-        return `the consumer '${name}' has not loaded its parked writes yet`;
       const ids = await run.failures.writersTo(isTarget, NAMED_WRITERS_MAX);
       if (ids.length > 0)
         return (
@@ -125,6 +125,16 @@ function haveSameDefinitions(some: Checkpoints['keepers'], others: Checkpoints['
     some.length === others.length &&
     some.every(({ id, fingerprint }, at) => id === others[at]!.id && fingerprint === others[at]!.fingerprint)
   );
+}
+
+/** `model.aggregates` would not do, because it leaves out the reserved aggregates. */
+function lacks(model: Model, aggregateType: string): boolean {
+  try {
+    model.aggregate(aggregateType);
+    return false;
+  } catch {
+    return true;
+  }
 }
 
 async function hasStoredWrite(

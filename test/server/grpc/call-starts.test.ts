@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { credentials, makeGenericClientConstructor } from '@grpc/grpc-js';
 import { expect, it, onTestFinished } from 'vitest';
 import { afterPromises, systemClock } from '../../../src/adapters/system-clock.js';
@@ -52,7 +53,7 @@ async function start() {
         ),
     };
   }
-  return { started, connect, endTurn: turn.resolve };
+  return { started, server, connect, endTurn: turn.resolve };
 }
 
 it.each(['get', 'read'] as const)(
@@ -75,3 +76,15 @@ it.each(['get', 'read'] as const)(
     expect(started.slice(firstTurnCount, firstTurnCount + 2)).toContain('other');
   },
 );
+
+it('a stop ends the streams that still wait for their start', async () => {
+  const { connect, endTurn, server } = await start();
+  const flooder = connect();
+  const last = IDS.map(flooder.read).at(-1)!;
+  const failed = once(last, 'error');
+  await flooder.received();
+  const closed = server.close(60_000);
+  endTurn();
+  expect((await failed)[0].details).toContain('shutting down');
+  await closed;
+});

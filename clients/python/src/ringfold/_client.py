@@ -1,6 +1,7 @@
 """The calls that programs make."""
 
 import asyncio
+import math
 import json
 import math
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
@@ -285,7 +286,7 @@ class Client:
         deadline = asyncio.timeout(seconds)
         try:
             async with deadline, self._turns.setdefault((customer_id, aggregate), asyncio.Lock()):
-                return await self._update(customer_id, decide, aggregate, decode, retries, seconds)
+                return await self._update(customer_id, decide, aggregate, decode, retries, deadline, seconds)
         except TimeoutError:
             if deadline.expired():
                 raise timed_out(seconds) from None
@@ -298,8 +299,10 @@ class Client:
         aggregate: str,
         decode: Decode[State] | None,
         retries: float,
+        deadline: asyncio.Timeout,
         timeout: float,
     ) -> AppendResult | None:
+        loop, ends_at = asyncio.get_running_loop(), deadline.when() or math.inf
         conflicts = 0
         while True:
             found = await self.get(customer_id, aggregate=aggregate, decode=decode, timeout=timeout)
@@ -308,9 +311,13 @@ class Client:
             if not events:
                 return None
             expected: Expected = found.revision if found else "no_stream"
+            if (left := ends_at - loop.time()) <= 0:
+                raise timed_out(timeout)
+            # Only the append's own timeout can say that its outcome is unknown.
+            deadline.reschedule(None)
             try:
                 return await self.append(
-                    customer_id, events, aggregate=aggregate, expected=expected, timeout=timeout
+                    customer_id, events, aggregate=aggregate, expected=expected, timeout=left
                 )
             except ConflictError as error:
                 conflicts += 1
@@ -318,6 +325,11 @@ class Client:
                     advice = "pass `retries=math.inf` to try until the timeout"
                     error.message += f" (update has decided {conflicts} times; {advice})"
                     raise
+            except RingfoldError as error:
+                advice = "Do not call update again. Pass its events and expected revision to append, with"
+                error.message = error.message.replace("Repeat it with", advice)
+                raise
+            deadline.reschedule(ends_at)
             await asyncio.sleep(backoff_seconds(conflicts))
 
     async def write(

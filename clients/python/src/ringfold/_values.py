@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from datetime import timedelta
+from uuid import UUID
 
 from . import _messages as pb
 from . import _requests as requests
@@ -24,17 +25,24 @@ class Values:
         *,
         expected: ExpectedVersion = "any",
         ttl: timedelta | None = None,
+        append_id: UUID | str | None = None,
         timeout: float | None = None,
     ) -> int:
         """Replaces a value and returns its version. Raises ConflictError if it is not as `expected`."""
-        call = requests.write(customer_id, [PutValue(name, value, expected=expected, ttl=ttl)], None)
+        call = requests.write(customer_id, [PutValue(name, value, expected=expected, ttl=ttl)], append_id)
         return (await self._calls.exchange(customer_id, call, timeout)).write.value_version
 
     async def delete(
-        self, customer_id: str, name: str, *, expected: ExpectedVersion = "any", timeout: float | None = None
+        self,
+        customer_id: str,
+        name: str,
+        *,
+        expected: ExpectedVersion = "any",
+        append_id: UUID | str | None = None,
+        timeout: float | None = None,
     ) -> None:
         """Deletes a value if it exists. Raises ConflictError if it is not as `expected`."""
-        call = requests.write(customer_id, [DeleteValue(name, expected=expected)], None)
+        call = requests.write(customer_id, [DeleteValue(name, expected=expected)], append_id)
         await self._calls.exchange(customer_id, call, timeout)
 
     async def get(self, customer_id: str, name: str, *, timeout: float | None = None) -> Value | None:
