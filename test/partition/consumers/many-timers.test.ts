@@ -1,9 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
-import { NO_BYTES } from '../../../src/lib/binary/bytes.js';
-import { ConsumedNode, done, HOUR_MS, nameOf } from '../../support/consumed-node.js';
+import { decodeCursor } from '../../../src/codec/checkpoint.js';
+import { NO_BYTES, utf8Bytes } from '../../../src/lib/binary/bytes.js';
+import { ConsumedNode, done, HOUR_MS, MAIL, nameOf } from '../../support/consumed-node.js';
 import { countingScheduler } from '../../support/counting-scheduler.js';
+import { anyCall } from '../../support/open-node.js';
 import { countRowsRead, type RowsRead } from '../../support/rows-read.js';
+import { aWrite } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
 
 const CUSTOMER_IDS = Array.from({ length: 400 }, (_, at) => `customer-${at}`);
@@ -55,4 +58,36 @@ it('timers that are due at one moment fire once each, and no turn reads the rows
   await waitUntil(() => read.got - gotBefore >= CUSTOMER_IDS.length, 'the deletion of their rows');
   expect(mostRowsInTurn(), 'while their rows are deleted').toBeLessThan(CUSTOMER_IDS.length);
   expect(await mail.ask()).toEqual([]);
+});
+
+it('an event that is finished while spent rows are deleted is part of the next saved position', async () => {
+  const read = countRowsRead();
+  const mail = await ConsumedNode.open({ clock: { ...systemClock, scheduler: countingScheduler(4) } });
+  await mail.append('slow');
+  const slow = await mail.take(1);
+  await Promise.all(CUSTOMER_IDS.map((id) => mail.append(id)));
+  const values = [{ name: 'seen', value: utf8Bytes('1'), ttlMs: 0 }];
+  const writes = [aWrite('other', [], { streams: [], values })];
+  await mail.finish(await mail.take(CUSTOMER_IDS.length), done({ writes }));
+  const request = { nodeId: '', consumer: MAIL.name, limit: 1, withInventory: true };
+  await waitUntil(
+    async () => (await mail.consumers.listConsumers(request, anyCall))[0]!.inventory!.writes === 0,
+  );
+  await mail.append('last');
+  const last = await mail.take(1);
+  const partition = mail.node.local.ofCustomer('last')!;
+  const lastIndex = partition.scope().appliedIndex;
+
+  const gotBefore = read.got;
+  await mail.finish(slow, done());
+  while (read.got === gotBefore) await new Promise((resolve) => setImmediate(resolve));
+  await mail.finish(last, done());
+  const savedIndex = () => {
+    const record = partition
+      .scope()
+      .checkpoints()
+      .keepers.find(({ id }) => id.includes(MAIL.name))!;
+    return decodeCursor(record.cursor).fromIndex;
+  };
+  await expect.poll(savedIndex, { timeout: 30_000 }).toBeGreaterThan(lastIndex);
 });

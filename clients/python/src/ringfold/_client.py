@@ -1,7 +1,6 @@
 """The calls that programs make."""
 
 import asyncio
-import math
 import json
 import math
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
