@@ -61,7 +61,7 @@ const CONNECTION_MISTAKES: readonly (readonly [RegExp, string])[] = [
 const OTHER_SERVER = 'another server has taken the address of this node';
 /** The messages of grpc-js for a call that never had a connection, or that the node never started. */
 const NEVER_SENT = new RegExp(
-  `^(No connection established|Name resolution failed for target|Stream refused by server|Channel closed before call started|${OTHER_CLUSTER}|${OTHER_SERVER})`,
+  `^(No connection established|Name resolution failed for target|Stream refused by server|Channel closed before call started|Getting metadata from plugin failed|${OTHER_CLUSTER}|${OTHER_SERVER})`,
 );
 
 /** Every release has these methods, so a server that lacks one is not the client port of a node. */

@@ -11,7 +11,6 @@ import { Readable } from 'node:stream';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { methodNameOf } from '../../api/call.js';
-import { CALLS, type CallName } from '../../api/calls.js';
 import { REQUEST_ID_HEADER } from '../../api/customer-store-service.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../core/access/token-text.js';
 import type { CallContext } from '../../core/customer-store.js';
@@ -182,8 +181,7 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
   });
   const admission = environment.control?.admission;
   const isRead = operation.method === 'GET';
-  const isWrite =
-    !isRead && (CALLS[operation.call ?? (operation.id as CallName)]?.kind ?? 'command') === 'command';
+  const isWrite = !isRead && !operation.onlyReads;
   const isPage = isRead && !operation.isLookup;
   return async (request: FastifyRequest, reply: FastifyReply) => {
     const http = httpRequestOf(request);

@@ -56,6 +56,8 @@ interface Description {
    * wait for memory first.
    */
   readonly isLookup?: boolean;
+  /** The operation changes nothing, although its method is not GET. */
+  readonly onlyReads?: boolean;
   /** The operation checks its body itself, so the schema only describes it. */
   readonly checksBody?: boolean;
   /** Refuses a body whose lists are too long. It runs before the schema has checked the body's shape. */

@@ -143,6 +143,7 @@ export function segmentOperations(calls: Calls): Operation[] {
     }),
     operation({
       id: 'previewSegment',
+      onlyReads: true,
       method: 'POST',
       path: '/v1/segment-previews',
       summary: 'Count an unsaved condition on a sample',
