@@ -105,9 +105,11 @@ export function adviceToRepeat(option: string, appendId: string): Required<Advic
 
 /**
  * The owner looks the append id up before it refuses, so no attempt was stored before these errors. None can be stored
- * after them either, because the id stays taken, and a revision or version never goes back.
+ * after them either, because the id stays taken, a revision or version never goes back, and only a removal empties a
+ * stream.
  */
 function excludesAllAttempts({ code, details }: RingfoldError): boolean {
   const actual = Number(details.actualRevision ?? details.actualVersion);
-  return code === 'APPEND_ID_REUSED' || (code === 'REVISION_CONFLICT' && actual > Number(details.expected));
+  const isPassed = details.expected === 'no_stream' || actual > Number(details.expected);
+  return code === 'APPEND_ID_REUSED' || (code === 'REVISION_CONFLICT' && isPassed);
 }

@@ -84,7 +84,8 @@ it('a last attempt that the deadline ends is not reported as the refusal before 
 it.for([
   { expected: '2', actualRevision: 3, code: 'REVISION_CONFLICT' },
   { expected: '3', actualRevision: 2, code: 'UNAVAILABLE' },
-  { expected: 'no_stream', actualRevision: 3, code: 'UNAVAILABLE' },
+  { expected: 'no_stream', actualRevision: 3, code: 'REVISION_CONFLICT' },
+  { expected: 'stream_exists', actualRevision: 'none', code: 'UNAVAILABLE' },
 ])(
   'a conflict stands after a lost attempt only if that cannot succeed later: %o',
   async ({ code, ...details }) => {

@@ -40,4 +40,6 @@ def _excludes_all_attempts(error: RingfoldError) -> bool:
         return error.code == "APPEND_ID_REUSED"
     actual = error.details.get("actualRevision", error.details.get("actualVersion", ""))
     expected = error.details.get("expected", "")
+    if expected == "no_stream":
+        return True
     return actual.isdigit() and expected.isdigit() and int(actual) > int(expected)
