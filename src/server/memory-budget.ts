@@ -195,6 +195,7 @@ export class ConnectionMemory implements AnswerRoom {
   readonly transport: Transport;
   readonly budget: MemoryBudget;
   readonly starts: CallStarts;
+  isClosed = false;
   readonly folds = new Semaphore(LONG_FOLDS_MAX);
   private readonly own = new Usage();
   private readonly all: Usage;
@@ -249,6 +250,7 @@ export class ConnectionMemory implements AnswerRoom {
   }
 
   close(): void {
+    this.isClosed = true;
     for (const build of this.builds) build.reject(CANCELLED);
     this.builds.clear();
     for (const call of [...this.calls]) call.close();

@@ -58,7 +58,10 @@ export function watchCall(call: ServerCall, principal: string, clock: Clock, roo
   let isAnswered = false;
   const cancel = () => {
     // grpc-js reports the end of every call as `cancelled`, the answered ones too.
-    if (!isAnswered) cancellation.cancel();
+    if (isAnswered) return;
+    // A connection takes all its calls with it at once. Their ends queue with the starts, so that none of them starts.
+    if (meterOf(call).memory.connection.isClosed) clock.scheduler.addCallStart(() => cancellation.cancel());
+    else cancellation.cancel();
   };
   call.on('cancelled', cancel);
   if (call.cancelled) cancel();
