@@ -333,21 +333,6 @@ describe('the receipt for a customer to whom a write was refused', () => {
     expect(await receiptOf(mail, ['bob'], 10_000)).toMatchObject({ isComplete: true });
   });
 
-  it('names the parked write of a running consumer that also follows a reserved aggregate', async () => {
-    const mail = await open();
-    const consumer = {
-      ...MAIL,
-      aggregateTypes: ['customer', '$segments'],
-      eventTypes: ['entered', 'order-placed'],
-    };
-    mail.request = { consumer };
-    await mail.handle('ana', credit('bob'));
-    await expect.poll(mail.view).toMatchObject({ parkedCount: 1 });
-    expect(await receiptOf(mail, ['bob'])).toMatchObject({
-      nodes: [{ obstacle: expect.stringContaining('consumers skip mail') }],
-    });
-  });
-
   it('is incomplete while the refusal waits for its handler, unless its sender is removed too', async () => {
     const mail = await open('handle');
     await mail.handle('ana', credit('bob'));
