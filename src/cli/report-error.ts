@@ -31,7 +31,7 @@ export function reportError(thrown: unknown, terminal: Terminal, style: ErrorSty
   if (error.code === 'CANCELLED') {
     if (terminal.outputFailed.aborted) return reportOutputFailure(terminal, style);
     if (terminal.interrupted.aborted && !style.json) {
-      const outcome = /(?<=\.) The outcome is unknown\..*/s.exec(messageOf(error))?.[0] ?? '';
+      const outcome = /(?<=\.) The outcome is unknown\..*/s.exec(messageOf(error, style))?.[0] ?? '';
       terminal.stderr.write(`interrupted${outcome && '.'}${outcome}\n`);
       return EXIT.interrupted;
     }
@@ -87,13 +87,15 @@ function plainUsage(message: string): string {
     .replace(/^argument value ('.*') is invalid for argument '(\w+)'/s, '$2 $1 is invalid');
 }
 
-function messageOf({ message }: RingfoldError): string {
-  return withManualPaths(message.replace('\nRepeat it with appendId', '\nRepeat it with --append-id'));
+/** Names the append id as the command takes it. Other commands, such as `import`, choose their ids themselves. */
+function messageOf({ message }: RingfoldError, { command }: ErrorStyle): string {
+  const advice = command === 'append' || command === 'values' ? '\nRepeat it with --append-id$1' : '';
+  return withManualPaths(message.replace(/\nRepeat it with appendId(.*)/, advice));
 }
 
 function writeJson(stream: OutputStream, error: RingfoldError, exitCode: number, style: ErrorStyle): void {
   const { code, retryable, details } = error;
-  const message = messageOf(error);
+  const message = messageOf(error, style);
   const hint = withManualPaths(hintOf(error, style));
   const shown = { code, message, ...(hint !== '' && { hint }), retryable, exitCode, details };
   stream.write(`${printable(JSON.stringify({ error: { ...shown, ...requestToFollow(error) } }))}\n`);
@@ -102,7 +104,7 @@ function writeJson(stream: OutputStream, error: RingfoldError, exitCode: number,
 function writeText(stream: OutputStream, error: RingfoldError, style: ErrorStyle): void {
   const colours = picocolors.createColors(style.colours);
   const paragraph = (text: string) => wrapWords(text, columnsOf(stream) - INDENT.length).join(`\n${INDENT}`);
-  const [first, ...rest] = messageOf(error).split('\n').map(printable);
+  const [first, ...rest] = messageOf(error, style).split('\n').map(printable);
   const code = `(${error.code})`;
   const what = paragraph(`${first} ${code}`).slice(0, -code.length);
   stream.write(`${colours.red('error:')} ${what}${colours.dim(code)}\n`);

@@ -10,7 +10,7 @@ import { NOT_DONE } from '../../src/core/write-outcome.js';
 import { startHttpServer } from '../../src/server/http/http-server.js';
 import { RetriedWrites } from '../../src/tools/import/write/retried-writes.js';
 import { run } from '../support/command-line.js';
-import type { FakeClient } from '../support/fake-client.js';
+import { FakeClient } from '../support/fake-client.js';
 import { FakeCustomerStore, failing } from '../support/fake-customer-store.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { grpcPairs } from '../support/grpc-pair.js';
@@ -152,6 +152,16 @@ it('the command can repeat the change of a value, and its hint asks for no plain
   expect(await run([...words, '--append-id', appendId!], again)).toMatchObject({ exitCode: 0 });
 });
 
+it('a command that chooses its own append ids advises no option that it lacks', async () => {
+  const error = await failureOf((await scripted(last('UNAVAILABLE'))).client.append('ana', tagged));
+  expect(error.message).toContain('Repeat it with');
+  const client = new FakeClient();
+  client.refuse = () => error;
+  const { stderr } = await run(['generate', '--customers', '1', '--send', '--json'], { client });
+  expect(stderr).toContain('The outcome is unknown');
+  expect(stderr).not.toContain('Repeat it with');
+});
+
 it('Ctrl-C during an append gives the id for its repeat', async () => {
   const { client, store } = await pairs.open();
   const ctrlC = new AbortController();
@@ -167,7 +177,8 @@ it('Ctrl-C during an append gives the id for its repeat', async () => {
 
 it('update advises no second decision', async () => {
   const { client } = await scripted('lose the answer', last('NOT_OWNER'));
-  const { message, details } = await failureOf(client.update('ana', () => tagged));
+  const { message, details, stack } = await failureOf(client.update('ana', () => tagged));
+  expect(stack).toContain(message);
   expect(message).toMatch(new RegExp(`Do not call update again.*${details.appendId}`));
 });
 

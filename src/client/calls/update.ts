@@ -73,6 +73,9 @@ async function updateOnce<State>(
     const error = RingfoldError.from(thrown);
     if (error.code === 'REVISION_CONFLICT') return { conflict: error };
     error.message = error.message.replace('Repeat it with', INSTEAD_OF_REPEAT);
+    // An uncaught error is printed by its stack, which begins with the message.
+    if (typeof error.stack === 'string')
+      error.stack = error.stack.replace('Repeat it with', INSTEAD_OF_REPEAT);
     throw error;
   }
 }
