@@ -10,11 +10,11 @@ export interface Timers {
   schedule(delayMs: number, task: () => void): () => void;
 }
 
-type Caller = Pick<CallContext, 'deadlineMs' | 'signal' | 'cancellation'>;
+export type Caller = Pick<CallContext, 'deadlineMs' | 'signal' | 'cancellation'>;
 
 // Made once, because a flood leaves by the thousand.
 export const CANCELLED = new RingfoldError('CANCELLED', 'the caller cancelled');
-const EXPIRED = new RingfoldError(
+export const EXPIRED = new RingfoldError(
   'DEADLINE_EXCEEDED',
   'the deadline passed while the call waited in a queue',
 );

@@ -10,10 +10,11 @@ import { openNode } from './engine.js';
 
 const NOTES = { aggregateType: 'notes' };
 
-/** The rule calls `ask` for each note. @param add is a stage that takes one event at a time */
+/** The rule calls `ask` for each note. @param add is a stage that takes `concurrency` events at a time */
 async function open(
   ask: (note: string) => unknown,
   add?: (event: { customerId: string }) => Promise<undefined>,
+  concurrency = 1,
 ) {
   const notes = defineAggregate({
     type: 'notes',
@@ -30,7 +31,7 @@ async function open(
       },
     },
   });
-  const stages = add && [enrich({ name: 'slow', of: notes, concurrency: 1, timeoutMs: 30_000, add })];
+  const stages = add && [enrich({ name: 'slow', of: notes, concurrency, timeoutMs: 30_000, add })];
   const node = await openNode({ model: createModel([notes], [], stages) });
   onTestFinished(() => node.close());
   return {
@@ -75,4 +76,21 @@ it('a write that waits for a busy stage fails at its deadline, and is not stored
 
   answer.resolve(undefined);
   expect([await first, seen, await stored('bob')]).toEqual(['stored', ['ada'], undefined]);
+});
+
+it('a write that has passed the stages leaves the queue behind a slow one when it is cancelled', async () => {
+  let seenCount = 0;
+  const answer = Promise.withResolvers<undefined>();
+  const add = async () => (++seenCount === 1 ? await answer.promise : undefined);
+  const { note, stored } = await open(() => 0, add, 2);
+  const caller = new AbortController();
+  const first = note('ada', 'first');
+  const cancelled = note('ada', 'cancelled', { signal: caller.signal });
+  const last = note('ada', 'last');
+  await waitUntil(() => seenCount === 3, 'the later writes have passed');
+  caller.abort();
+  expect(await cancelled).toBe('CANCELLED');
+
+  answer.resolve(undefined);
+  expect([await first, await last, await stored('ada')]).toEqual(['stored', 'stored', ['first', 'last']]);
 });

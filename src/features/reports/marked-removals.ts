@@ -8,6 +8,7 @@
  */
 import type { Submitter } from '../../api/call.js';
 import { CUSTOMER } from '../../core/access/caller.js';
+import { watchCaller } from '../../core/call-end.js';
 import type {
   CallContext,
   CustomerStore,
@@ -18,6 +19,7 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
 import { stateOf } from '../../core/model/stored-json.js';
+import { KeyedQueue } from '../../lib/async/keyed-queue.js';
 import type { Reply } from '../../lib/async/reply.js';
 import { InnerContext } from '../base/reserved-streams.js';
 import { isSaleMark, Marks, saleMarks } from '../identity/sale-marks.js';
@@ -41,40 +43,41 @@ interface RemovalParts {
 export class MarkedRemovals {
   readonly #parts: RemovalParts;
   readonly #marks: Marks;
-  /** The later writes of each customer whose removal is being prepared. */
-  readonly #waiting = new Map<string, (() => void)[]>();
+  /** A customer is busy while its removal is being prepared, and until the writes behind that are submitted. */
+  readonly #turns = new KeyedQueue();
 
   constructor(parts: RemovalParts) {
     this.#parts = parts;
     this.#marks = new Marks(parts.services);
   }
 
-  readonly remove = this.inOrder<RemoveRequest, RemoveResult>({
+  readonly remove: Submitter<RemoveRequest, RemoveResult> = {
     submit: (request, context, reply) => {
       const { aggregateType = CUSTOMER } = request;
-      if (aggregateType !== CUSTOMER) this.#parts.remove.submit(request, context, reply);
+      if (aggregateType !== CUSTOMER) this.inOrder(this.#parts.remove).submit(request, context, reply);
       else this.#remove(request, context, reply).catch((thrown) => reply.reject(thrown));
     },
-  });
+  };
 
   /** Keeps the writes from overtaking a removal of their customer. */
   inOrder<Request extends { readonly customerId: string }, Result>(
     writes: Submitter<Request, Result>,
     mayOvertake?: (request: Request) => boolean,
   ): Submitter<Request, Result> {
+    const submitInTurn = (request: Request, context: CallContext, reply: Reply<Result>): void => {
+      const task = async () => writes.submit(request, context, reply);
+      this.#inTurn(request.customerId, context, task).catch((thrown) => reply.reject(thrown));
+    };
     const submit = (request: Request, context: CallContext, reply: Reply<Result>): void => {
-      const waiting = this.#waiting.size === 0 ? undefined : this.#waiting.get(request.customerId);
-      if (waiting === undefined || mayOvertake?.(request)) writes.submit(request, context, reply);
-      else
-        waiting.push(() => {
-          try {
-            submit(request, context, reply);
-          } catch (thrown) {
-            reply.reject(thrown);
-          }
-        });
+      if (!this.#turns.isBusy(request.customerId) || mayOvertake?.(request))
+        writes.submit(request, context, reply);
+      else submitInTurn(request, context, reply);
     };
     return { submit };
+  }
+
+  #inTurn<Result>(customerId: string, context: CallContext, task: () => Promise<Result>): Promise<Result> {
+    return this.#turns.run(customerId, task, watchCaller(context, this.#parts.services.clock));
   }
 
   /** Most customers never had a mark, which their row shows at once. */
@@ -88,27 +91,24 @@ export class MarkedRemovals {
     }
   }
 
-  async #remove(request: RemoveRequest, context: CallContext, reply: Reply<RemoveResult>, isSettled = false) {
+  async #remove(request: RemoveRequest, context: CallContext, reply: Reply<RemoveResult>) {
     const { customerId, aggregateType } = request;
-    const mayBeMarked = !isSettled && aggregateType === undefined && this.#mayBeMarked(customerId);
-    const waiting: (() => void)[] = [];
-    this.#waiting.set(customerId, waiting);
-    try {
-      if (!mayBeMarked || !(await this.#hasMarkedSale(customerId, context))) {
-        const finish = await this.#parts.cleanup.prepare(request, context);
-        return this.#parts.remove.submit(request, context, {
-          resolve: (result) => void finish().then(() => reply.resolve(result)),
-          reject: (error) => reply.reject(error),
-        });
-      }
-    } finally {
-      this.#waiting.delete(customerId);
-      for (const submit of waiting) submit();
-    }
+    const submit = async () => {
+      const finish = await this.#parts.cleanup.prepare(request, context);
+      this.#parts.remove.submit(request, context, {
+        resolve: (result) => void finish().then(() => reply.resolve(result)),
+        reject: (error) => reply.reject(error),
+      });
+    };
+    const mustSettle = await this.#inTurn(customerId, context, async () => {
+      const mayBeMarked = aggregateType === undefined && this.#mayBeMarked(customerId);
+      if (mayBeMarked && (await this.#hasMarkedSale(customerId, context))) return true;
+      await submit();
+      return false;
+    });
+    if (!mustSettle) return;
     await this.#settle(customerId, context);
-    const submit = () =>
-      void this.#remove(request, context, reply, true).catch((thrown) => reply.reject(thrown));
-    this.inOrder({ submit }).submit(request, context, reply);
+    await this.#inTurn(customerId, context, submit);
   }
 
   async #hasMarkedSale(customerId: string, { principal, deadlineMs }: CallContext): Promise<boolean> {

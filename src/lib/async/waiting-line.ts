@@ -39,4 +39,33 @@ export class WaitingLine {
     }
     return undefined;
   }
+
+  startAll(): void {
+    for (const [start, unwatch] of this.#waiters ?? []) {
+      unwatch?.();
+      if (this.#waiters!.delete(start)) start();
+    }
+  }
+}
+
+const LINES = new WeakMap<Promise<unknown>, WaitingLine>();
+
+/**
+ * Waits for work that many calls share, and that goes on without them. A race would not do, because a promise keeps
+ * every reaction in memory until it settles.
+ * @throws the reason why the caller has gone; or as `work`
+ */
+export async function waitForShared<Result>(work: Promise<Result>, watch: CallerWatch): Promise<Result> {
+  await LINES.getOrInsertComputed(work, lineBehind).wait(watch);
+  return await work;
+}
+
+function lineBehind(work: Promise<unknown>): WaitingLine {
+  const line = new WaitingLine();
+  const open = () => {
+    LINES.delete(work);
+    line.startAll();
+  };
+  work.then(open, open);
+  return line;
 }

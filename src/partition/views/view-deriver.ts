@@ -1,4 +1,5 @@
 import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
+import { type Caller, EXPIRED, watchCaller } from '../../core/call-end.js';
 import { RingfoldError } from '../../core/errors.js';
 import { beginsUnasked, isBuiltInViewVersion } from '../../core/model/built-in-versions.js';
 import { viewsOf } from '../../core/model/rollout.js';
@@ -6,8 +7,8 @@ import type { Projection } from '../../core/model/view-types.js';
 import { type CheckpointRecord, hasKeyRows, isPartial } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
+import { waitForShared } from '../../lib/async/waiting-line.js';
 import { latin1Text } from '../../lib/binary/bytes.js';
-import { within } from '../../ports/clock.js';
 import type { PartitionScope } from '../partition-scope.js';
 import type { Lookups } from '../read/lookup.js';
 import { hasChanged, whyChanged } from './changed-views.js';
@@ -30,6 +31,10 @@ const STEPS_MAX = 16;
 /** This many appends fill a step, so waiting for more gains nothing. */
 const BACKLOG_APPENDS = 256;
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
+const NO_CALLER: Caller = { deadlineMs: Number.POSITIVE_INFINITY };
+
+/** What a piece of shared work is for. */
+type Purpose = Track | Derived | 'load' | 'review' | 'sweep';
 
 /**
  * Applies a partition's events to its views ("counts" them), within one scope. The results become entries of the
@@ -52,7 +57,7 @@ export class Deriver implements EagerViews {
   /** The views that are not loaded, because they must be checked for truncated streams first. */
   #unchecked: Derived[] = [];
   /** The work in progress, by what it is for. A second caller joins it. */
-  readonly #underWay = new Map<Track | Derived | 'load' | 'review', Promise<void>>();
+  readonly #underWay = new Map<Purpose, Promise<void>>();
   /** Resolves when the steps of the unloaded tracks have ended. */
   #unloading: Promise<unknown> | undefined;
   /** The revision of `ViewVersions` at which the tracks were loaded. */
@@ -117,7 +122,7 @@ export class Deriver implements EagerViews {
   async reduceEagerLag(lagMax: number, untilMs: number): Promise<void> {
     const { clock } = this.scope;
     while (this.eagerLag > lagMax && clock.monotonicMs() < untilMs)
-      await clock.scheduler.forCall('views', this.#advance(furthestBehind(this.#eagerTracks)!));
+      await this.#waitFor(this.#advance(furthestBehind(this.#eagerTracks)!), NO_CALLER, untilMs);
   }
 
   /** The share of the partition's past that each loaded view has counted, from 0 to 1. */
@@ -179,9 +184,10 @@ export class Deriver implements EagerViews {
   /**
    * Counts until the view has passed all events up to `index`, which must be applied here.
    * @param untilMs on the monotonic clock
-   * @throws UNAVAILABLE when the view is still behind at `untilMs`; FOLD_FAILED or MODEL_OUTDATED if it has stopped
+   * @throws UNAVAILABLE when the view is still behind at `untilMs`; FOLD_FAILED or MODEL_OUTDATED if it has stopped;
+   * CANCELLED or DEADLINE_EXCEEDED when the caller goes
    */
-  async reach(view: Derived, index: number, untilMs: number): Promise<CheckpointRecord> {
+  async reach(view: Derived, index: number, untilMs: number, caller = NO_CALLER): Promise<CheckpointRecord> {
     const { viewVersions } = this.environment;
     if (!this.queried.has(view)) {
       this.queried.add(view);
@@ -194,30 +200,44 @@ export class Deriver implements EagerViews {
       if (!viewVersions.hasLevel(view)) throw beingBuilt(view);
       // A review that is in progress may have begun before `index`.
       while (this.#stops.failureOf(view) !== undefined && !this.#stops.isReviewed(index))
-        await this.#reviewStops();
+        await this.#waitFor(this.#reviewStops(), caller);
       const failure = this.#failureOf(view);
       if (failure !== undefined) throw failure;
       // A leader with a newer model may have dropped the view meanwhile. If so, forget the loaded progress, so that the
       // view is rebuilt.
       const record = this.trackOf(view)?.views.get(this.definitionOf(view));
       if (record !== undefined && !this.isStored(record)) this.unload();
-      const { clock } = this.scope;
-      const leftMs = untilMs - clock.monotonicMs();
-      if (leftMs <= 0) throw beingBuilt(view);
-      const step = clock.scheduler.forCall('views', this.#stepFor(view));
+      if (this.scope.clock.monotonicMs() >= untilMs) throw beingBuilt(view);
       // A step of an author's view may take long, for example for an append with many events.
-      await (isBuiltInViewVersion(view.version) ? step : within(clock, leftMs, step));
+      await this.#waitFor(
+        this.#stepFor(view),
+        caller,
+        isBuiltInViewVersion(view.version) ? undefined : untilMs,
+      );
     }
   }
 
   /** As `reach`, and deletes the view's rows of customers that a split has moved away, which its totals would count. */
-  async reachSwept(view: Derived, index: number, untilMs: number): Promise<CheckpointRecord> {
+  async reachSwept(view: Derived, index: number, untilMs: number, caller: Caller): Promise<CheckpointRecord> {
     const { clock, keys } = this.scope;
     for (;;) {
-      const record = await this.reach(view, index, untilMs);
+      const record = await this.reach(view, index, untilMs, caller);
       if (this.#moved.hasSwept(record) || this.scope.get(keys.rangeRow()) === undefined) return record;
       if (clock.monotonicMs() >= untilMs) throw beingBuilt(view);
-      await clock.scheduler.forCall('views', this.#orUnload(this.#moved.step(this.tracks ?? [], record)));
+      const sweep = async () => void (await this.#orUnload(this.#moved.step(this.tracks ?? [], record)));
+      await this.#waitFor(this.#join('sweep', sweep), caller);
+    }
+  }
+
+  /** Waits for a step, but not past `untilMs`. @throws when the caller goes; or as the step */
+  async #waitFor(step: Promise<void>, caller: Caller, untilMs = Number.POSITIVE_INFINITY): Promise<void> {
+    const { clock } = this.scope;
+    const deadlineMs = Math.min(untilMs, caller.deadlineMs);
+    const watch = watchCaller({ deadlineMs, cancellation: caller.cancellation ?? caller.signal }, clock);
+    try {
+      await clock.scheduler.forCall('views', waitForShared(step, watch));
+    } catch (thrown) {
+      if (thrown !== EXPIRED || deadlineMs < untilMs) throw thrown;
     }
   }
 
@@ -307,7 +327,7 @@ export class Deriver implements EagerViews {
   }
 
   /** Starts the work, or joins it if it is in progress. */
-  #join(key: Track | Derived | 'load' | 'review', start: () => Promise<void>): Promise<void> {
+  #join(key: Purpose, start: () => Promise<void>): Promise<void> {
     let work = this.#underWay.get(key);
     if (work === undefined) {
       work = start().finally(() => this.#underWay.delete(key));

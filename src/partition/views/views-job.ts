@@ -19,6 +19,7 @@ import type { LogEntry } from '../../core/stream/log-entry.js';
 import { andThen } from '../../lib/async/reply.js';
 import { startEach } from '../../lib/async/start-each.js';
 import { WakeUp } from '../../lib/async/wake-up.js';
+import { checkStillWanted } from '../../ports/call-checks.js';
 import { within } from '../../ports/clock.js';
 import type { Job } from '../jobs.js';
 import type { PartitionCopy } from '../partition-copy.js';
@@ -153,8 +154,10 @@ export class ViewsJob implements Job {
   ): CheckpointRecord | undefined | Promise<CheckpointRecord | undefined> {
     const counted = this.deriver.counted(index, readIndex);
     if (counted !== undefined || !isBuilt(scope, index)) return counted;
+    const nowMs = scope.clock.monotonicMs();
+    // No caller can cancel a run, so it needs a deadline for a step that is stuck.
     return this.deriver
-      .reach(index, readIndex, scope.clock.monotonicMs() + RUN_PATIENCE_MS)
+      .reach(index, readIndex, nowMs + RUN_PATIENCE_MS, { deadlineMs: nowMs + COUNT_PATIENCE_MS })
       .catch(() => undefined);
   }
 
@@ -257,21 +260,22 @@ export class ViewsJob implements Job {
     scope: PartitionScope,
     query: ViewQuery,
     oneKey: Uint8Array | undefined,
-    { deadlineMs }: CallContext,
+    context: CallContext,
     readIndex: number | Promise<number>,
   ): Promise<KeyPage> {
     const index = await readIndex;
+    checkStillWanted(context, scope.clock);
     const { definition } = query;
     if (definition === undefined) return await listCustomers(scope, query);
     // Always wait briefly for a view that is built. A built view lags by a few events under load. Without a wait, its
     // earlier version would answer every time.
     const wasBuilt = isBuilt(scope, definition);
     const patienceMs = Math.max(query.patienceMs, wasBuilt ? COUNT_PATIENCE_MS : 0);
-    const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + patienceMs);
+    const untilMs = Math.min(context.deadlineMs, scope.clock.monotonicMs() + patienceMs);
     const { deriver } = this;
     const reached = query.isTotals
-      ? deriver.reachSwept(definition, index, untilMs)
-      : deriver.reach(definition, index, untilMs);
+      ? deriver.reachSwept(definition, index, untilMs, context)
+      : deriver.reach(definition, index, untilMs, context);
     // A step of a build may wait long for its turn. Answer in time, or the asking node takes the partition to be down.
     const record = await (wasBuilt ? reached : within(scope.clock, patienceMs, reached));
     if (record === undefined) throw beingBuilt(definition);

@@ -88,7 +88,7 @@ export class Intake {
       notRemovedAfter: request.notRemovedAfter,
     };
     if (!meetsStages(this.options.model, write)) return await this.unstaged(APPEND, request, context);
-    return await this.admit(request, eventCountOf(write), async (turn) => {
+    return await this.admit(request, context, eventCountOf(write), async (turn) => {
       const { streams, sessionToken, repeated } = await this.staged(write, turn, context);
       return { sessionToken, repeated, ...streams[0]! };
     });
@@ -96,7 +96,9 @@ export class Intake {
 
   async write(request: WriteRequest, context: CallContext): Promise<WriteResult> {
     if (!meetsStages(this.options.model, request)) return await this.unstaged(WRITE, request, context);
-    return await this.admit(request, eventCountOf(request), (turn) => this.staged(request, turn, context));
+    return await this.admit(request, context, eventCountOf(request), (turn) =>
+      this.staged(request, turn, context),
+    );
   }
 
   async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
@@ -148,15 +150,19 @@ export class Intake {
     context: CallContext,
   ): Promise<Result> {
     const eventCount = this.order.isBusy(request.customerId) ? 1 : 0;
-    return this.admit(request, eventCount, (turn) => turn.propose(() => this.run(write, request, context)));
+    return this.admit(request, context, eventCount, (turn) =>
+      turn.propose(() => this.run(write, request, context)),
+    );
   }
 
   private admit<Result>(
     { customerId, appendId = NO_BYTES }: Addressed,
+    context: CallContext,
     eventCount: number,
     work: (turn: Turn) => Promise<Result>,
   ): Promise<Result> {
-    return this.withRoom(eventCount, () => this.order.take(customerId, appendId, work));
+    const watch = watchCaller(context, this.options.clock);
+    return this.withRoom(eventCount, () => this.order.take(customerId, appendId, watch, work));
   }
 
   /** @throws RESOURCE_EXHAUSTED if too many events are waiting for stages */
@@ -183,7 +189,7 @@ export class Intake {
         request,
         context,
       );
-    await turn.duplicateAnswered;
+    await turn.afterDuplicates();
     // Only the owner gets past this, so no stage runs on a node that forwards the request.
     await at((writes, hash) => writes.catchUp(hash));
     const incoming = new IncomingWrite(this.options.model, request);
