@@ -1,7 +1,12 @@
+import { CANCELLED, EXPIRED } from '../core/call-end.js';
 import { RingfoldError } from '../core/errors.js';
+import { isCancelled } from '../ports/call-checks.js';
+import type { ProposeOptions } from '../ports/partition-log.js';
+import { hasGone } from './log-errors.js';
 
 interface Waiter {
   index: number;
+  caller: ProposeOptions | undefined;
   resolve: () => void;
   reject: (error: RingfoldError) => void;
 }
@@ -37,14 +42,14 @@ export class AppliedWaiters {
   }
 
   /** Starts a wait for an index. Returns undefined if the index is already applied. */
-  when(index: number): Waited | undefined {
+  when(index: number, caller?: ProposeOptions): Waited | undefined {
     if (index <= this.index) return undefined;
     const refusal = this.failure ?? (this.waiters.size < WAITERS_MAX ? undefined : tooMany());
     if (refusal !== undefined) return { promise: Promise.reject(refusal), giveUp: () => undefined };
     this.highestAwaited = this.isAwaited ? Math.max(this.highestAwaited, index) : index;
     let giveUp: Waited['giveUp'] = () => undefined;
     const promise = new Promise<void>((resolve, reject) => {
-      const waiter = { index, resolve, reject };
+      const waiter = { index, caller, resolve, reject };
       this.waiters.add(waiter);
       giveUp = (error) => {
         if (this.waiters.delete(waiter)) reject(error);
@@ -59,6 +64,15 @@ export class AppliedWaiters {
       if (waiter.index > index) continue;
       this.waiters.delete(waiter);
       waiter.resolve();
+    }
+  }
+
+  /** Fails the waiters whose callers have gone. Many lookups wait for a moment, and a watch would slow each one down. */
+  dropUnwanted(nowMs: number): void {
+    for (const waiter of this.waiters) {
+      if (waiter.caller === undefined || !hasGone(waiter.caller, nowMs)) continue;
+      this.waiters.delete(waiter);
+      waiter.reject(isCancelled(waiter.caller) ? CANCELLED : EXPIRED);
     }
   }
 

@@ -7,6 +7,10 @@ import { type ProposeOptions, RETRY_WHEN_FULL_MS } from '../ports/partition-log.
 
 const RETRY_NOT_REACHED_MS = 50;
 
+export function hasGone(options: ProposeOptions, nowMs: number): boolean {
+  return isCancelled(options) || options.deadlineMs <= nowMs;
+}
+
 export function whyNotToExecute(options: ProposeOptions, nowMs: number): RingfoldError | undefined {
   if (isCancelled(options))
     return new RingfoldError('CANCELLED', 'the caller cancelled before the request was started');

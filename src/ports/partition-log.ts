@@ -36,9 +36,10 @@ export interface PartitionLog<Entry, Outcome> {
    * For a linearizable read: undefined when what is applied here is fresh enough now, else a promise that resolves
    * when it is.
    * @param hash makes the barrier hold only for the states and values of the customer with this hash
+   * @param caller lets the log fail the wait once the caller has gone
    * @throws NOT_OWNER when this replica does not lead, at once or later; UNAVAILABLE
    */
-  readBarrier(hash?: number): Promise<void> | undefined;
+  readBarrier(hash?: number, caller?: ProposeOptions): Promise<void> | undefined;
   /**
    * A committed index, not below `appliedIndex`, at which the customer's states and values are as readers see them now.
    * Absent if the log acknowledges no entry before it is visible.

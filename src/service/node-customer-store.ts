@@ -225,7 +225,7 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     context: CallContext,
   ): Promise<readonly ConsumerState[]> {
     const { partition, hash } = this.partitions.placeOf(customerId);
-    return await partition.reads.consumerStates(customerId, hash, context.trace);
+    return await partition.reads.consumerStates(customerId, hash, context);
   }
 
   async *export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk> {

@@ -89,7 +89,10 @@ export class Coordinator {
   constructor(options: CoordinatorOptions) {
     this.options = options;
     this.log = new ThrottledLog(options.logger, options.clock);
-    this.ticker = new Ticker(options.clock, POLL_INTERVAL_MS, () => this.pollSoon());
+    this.ticker = new Ticker(options.clock, POLL_INTERVAL_MS, () => {
+      for (const { tenure } of options.owned.byNumber.values()) tenure.dropUnwanted();
+      this.pollSoon();
+    });
   }
 
   /** Resolves when the node serves the partitions that are free now. @throws INVALID_MODEL, DatabaseError */

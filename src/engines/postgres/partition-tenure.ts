@@ -12,7 +12,7 @@ import { type RemoteRows, type RowHold, RowNotLoaded } from '../../ports/remote-
 import type { RowBatch } from '../../ports/storage.js';
 import type { TimeSlice } from '../../ports/time-slice.js';
 import { AppliedWaiters } from '../applied-index-waiters.js';
-import { mailboxFull, notReached, whyNotToExecute } from '../log-errors.js';
+import { hasGone, mailboxFull, notReached, whyNotToExecute } from '../log-errors.js';
 import type { PartitionBatch } from './batch-write-sql.js';
 import type { TakenPartition } from './cluster-tables.js';
 import type { Fence } from './read-queries.js';
@@ -161,6 +161,20 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
   follow(listener: () => void): Cancel {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
+  }
+
+  /** Refuses the waiting runs whose callers have all gone. One caller would keep its whole run in memory. */
+  dropUnwanted(): void {
+    if (this.waitingCount === 0) return;
+    const nowMs = this.host.clock.monotonicMs();
+    const runs = this.waiting.slice();
+    this.waiting.replace([]);
+    for (const run of runs) {
+      if (run.options.slice(run.next, run.end).every((options) => hasGone(options, nowMs)))
+        this.refuse(run, (at) => whyNotToExecute(run.options[at]!, nowMs)!);
+      else this.waiting.push(run);
+    }
+    if (this.hasWork) this.host.wake(this);
   }
 
   /** Refuses all entries that were not sent to the database. The batch in flight still gets its answers. */
@@ -320,14 +334,13 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
   private refuseFrom(at: number, error: RingfoldError): void {
     const runs = this.waiting.slice();
     this.waiting.replace(runs.slice(0, at));
-    for (const run of runs.slice(at)) this.refuse(run, error);
+    for (const run of runs.slice(at)) this.refuse(run, () => error);
   }
 
   /** Refuses the entries of a run that are not decided yet. */
-  private refuse(run: Run, error: RingfoldError): void {
+  private refuse(run: Run, errorAt: (at: number) => RingfoldError): void {
     const count = run.end - run.next;
-    run.results.fill(error, run.next, run.end);
-    run.next = run.end;
+    for (; run.next < run.end; run.next++) run.results[run.next] = errorAt(run.next);
     run.hold.release();
     this.waitingCount -= count;
     confirm(run, count);

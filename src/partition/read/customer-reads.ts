@@ -107,7 +107,7 @@ export class CustomerReads {
     context: ReadContext | undefined,
   ): GetResult | Promise<GetResult> {
     this.copy.checkServing();
-    const barrier = this.barrierOf(request, hash);
+    const barrier = this.barrierOf(request, hash, context);
     if (barrier === undefined) return this.getApplied(request, hash, context);
     return this.getAfter(barrier, request, hash, context);
   }
@@ -129,7 +129,7 @@ export class CustomerReads {
     context: ReadContext | undefined,
   ): GetValuesResult | Promise<GetValuesResult> {
     this.copy.checkServing();
-    const barrier = this.barrierOf(request, hash);
+    const barrier = this.barrierOf(request, hash, context);
     const result = barrier === undefined ? this.valuesNow(request, hash, context) : undefined;
     if (result instanceof Promise) return result.then((late) => late ?? this.#values(request, hash, context));
     return result ?? this.valuesLater(request, hash, context, barrier);
@@ -141,9 +141,8 @@ export class CustomerReads {
     context?: CallContext,
   ): AsyncIterable<ReadBatch> {
     const { copy, newest, model } = this;
-    const trace = context?.trace;
     const pace = this.#paceOf(context);
-    const loading = this.#preload(hash, trace, (hold) => {
+    const loading = this.#preload(hash, context?.trace, (hold) => {
       const address = customerAddress('', request.customerId, hash);
       const head =
         copy.customers.expect(address, hold) && headOf(copy.customer(address), request.aggregateType);
@@ -152,7 +151,7 @@ export class CustomerReads {
     if (loading !== undefined) await loading;
     copy.checkServing();
     if (!request.asStored) model.aggregate(request.aggregateType);
-    yield* this.scan(request, hash, trace, async function* (address) {
+    yield* this.scan(request, hash, context, async function* (address) {
       const head = headOf(await withRows(copy, () => copy.customer(address)), request.aggregateType);
       // Stored events need no model. Without any, an unknown aggregate is probably misspelt.
       if (head === undefined) return void model.aggregate(request.aggregateType);
@@ -178,7 +177,7 @@ export class CustomerReads {
 
   #customer(wanted: WantedCustomer, hash: number, context: ReadContext) {
     this.copy.checkServing();
-    const barrier = this.copy.log.readBarrier(hash);
+    const barrier = this.copy.log.readBarrier(hash, context);
     if (barrier !== undefined) context.trace?.until('replicating', barrier);
     return andThen(barrier, () => this.#customerApplied(wanted, hash, context));
   }
@@ -231,11 +230,11 @@ export class CustomerReads {
     return await explainValue(this, { aggregate, clock: this.copy.clock }, request, hash, context);
   }
 
-  async consumerStates(customerId: string, hash: number, trace?: RequestTrace): Promise<ConsumerState[]> {
+  async consumerStates(customerId: string, hash: number, context?: ReadContext): Promise<ConsumerState[]> {
     this.copy.checkServing();
     const read = () => customerStates(new PartitionScope(this.copy), customerId);
     const states: ConsumerState[] = [];
-    for await (const state of this.scan({ customerId, consistency: 'linearizable' }, hash, trace, read))
+    for await (const state of this.scan({ customerId, consistency: 'linearizable' }, hash, context, read))
       states.push(state);
     return states;
   }
@@ -243,11 +242,12 @@ export class CustomerReads {
   private async *scan<Item>(
     request: Pick<PlacedRead<ReadRequest>, 'customerId' | 'consistency' | 'session'>,
     hash: number,
-    trace: RequestTrace | undefined,
+    context: ReadContext | undefined,
     itemsOf: (address: CustomerAddress) => AsyncIterable<Item>,
   ): AsyncIterable<Item> {
     const { copy } = this;
-    const barrier = this.barrierOf(request);
+    const trace = context?.trace;
+    const barrier = this.barrierOf(request, undefined, context);
     if (barrier !== undefined) trace?.until('replicating', barrier);
     await barrier;
     copy.checkServing();
@@ -310,9 +310,10 @@ export class CustomerReads {
       session?: MarkedPosition;
     },
     hash?: number,
+    context?: ReadContext,
   ): Promise<void> | undefined {
     const { consistency, session } = request;
-    if (consistency === 'linearizable') return this.copy.log.readBarrier(hash);
+    if (consistency === 'linearizable') return this.copy.log.readBarrier(hash, context);
     const { whyOutdated } = this.copy.log;
     if (whyOutdated !== undefined) throw whyOutdated;
     if (consistency === 'eventual' || session === undefined) return undefined;

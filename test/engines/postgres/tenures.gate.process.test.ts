@@ -48,6 +48,22 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
     schema = newSchemaName();
   });
 
+  it('a cancelled write leaves the mailbox while the database is silent, and makes room', async () => {
+    const node = await openNode({ settings: { partitions: 1, mailboxRequestsMax: 1 } });
+    await append(node, 1);
+    node.gates.writes.close();
+    const second = append(node, 2);
+    await node.gates.writes.reached();
+    const cancelled = { ...anyCall, signal: AbortSignal.abort() };
+    await expect(node.store.append(anAppend('ada', [anOrder('0')]), cancelled)).rejects.toMatchObject({
+      code: 'CANCELLED',
+    });
+    const third = node.store.append(anAppend('ada', [anOrder('3')]), anyCall);
+    node.gates.open();
+    await Promise.all([second, third]);
+    expect(await storedOrders()).toEqual([1, 2, 3]);
+  });
+
   describe('a deposed owner', () => {
     it('cannot write', async () => {
       const first = await openNode();

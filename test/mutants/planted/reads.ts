@@ -32,7 +32,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/engines/raft/replica/replicated-log.ts',
-        'caughtUp(index: number): Promise<void> {',
+        'caughtUp(index: number, caller?: ProposeOptions): Promise<void> {',
         'return;',
       ),
     ],
@@ -61,7 +61,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/engines/raft/replica/replicated-log.ts',
-        'readBarrier(hash?: number): Promise<void> | undefined {',
+        'readBarrier(hash?: number, caller?: ProposeOptions): Promise<void> | undefined {',
         "if (this.raft.role !== 'leader') return undefined;",
       ),
       // Otherwise few reads would reach a follower's copy.

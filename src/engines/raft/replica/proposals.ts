@@ -4,7 +4,7 @@ import { NOT_DONE } from '../../../core/write-outcome.js';
 import { Queue } from '../../../lib/collections/queue.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { ProposeOptions } from '../../../ports/partition-log.js';
-import { mailboxFull, whyNotToExecute } from '../../log-errors.js';
+import { hasGone, mailboxFull, whyNotToExecute } from '../../log-errors.js';
 import type { Command } from './command.js';
 
 export type Results<Outcome> = readonly (Outcome | RingfoldError)[];
@@ -80,6 +80,23 @@ export class Proposals<Value, Outcome> {
     if (to > 0) this.waiting.push({ run, from: 0, to });
     this.waitingCount += to;
     if (to < length) run.reject(to, length, mailboxFull(this.waitingMax));
+  }
+
+  /** Rejects the runs in the mailbox whose callers have all gone. One caller would keep its whole run in memory. */
+  dropUnwanted(): void {
+    if (this.waitingCount === 0) return;
+    const nowMs = this.clock.monotonicMs();
+    const spans = this.waiting.slice();
+    this.waiting.replace([]);
+    for (const span of spans) {
+      const { run, from, to } = span;
+      if (!run.options.slice(from, to).every((options) => hasGone(options, nowMs))) {
+        this.waiting.push(span);
+        continue;
+      }
+      this.waitingCount -= to - from;
+      for (let at = from; at < to; at++) run.reject(at, at + 1, whyNotToExecute(run.options[at]!, nowMs)!);
+    }
   }
 
   /**

@@ -185,7 +185,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return () => this.listeners.delete(listener);
   }
 
-  readBarrier(hash?: number): Promise<void> | undefined {
+  readBarrier(hash?: number, caller?: ProposeOptions): Promise<void> | undefined {
     if (hash !== undefined) this.options.loop.recordLookup();
     const { isOnlyVoter } = this;
     const { configurationIndex } = this.raft;
@@ -198,10 +198,12 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     // No other leader is possible, and an only voter acknowledges nothing before it is durable. Entries from before it
     // became the only voter may have been acknowledged from other disks, so those must be applied first.
     if (hasAppliedAlone) return undefined;
-    if (isOnlyVoter) return this.caughtUp(configurationIndex);
+    if (isOnlyVoter) return this.caughtUp(configurationIndex, caller);
     const { host } = this.options;
-    if (host.useLease(this)) return this.#whenVisible(read.index, hash);
-    return host.confirmLeadership(this.group, read.term).then(() => this.#whenVisible(read.index, hash));
+    if (host.useLease(this)) return this.#whenVisible(read.index, hash, caller);
+    return host
+      .confirmLeadership(this.group, read.term)
+      .then(() => this.#whenVisible(read.index, hash, caller));
   }
 
   /**
@@ -220,9 +222,9 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return Math.max(published, Math.min(decided, firstHidden - 1));
   }
 
-  #whenVisible(index: number, hash: number | undefined): Promise<void> | undefined {
+  #whenVisible(index: number, hash: number | undefined, caller?: ProposeOptions): Promise<void> | undefined {
     const visibleIndex = hash === undefined ? this.applied.index : this.visibleIndexOf(hash);
-    return index <= visibleIndex ? undefined : this.caughtUp(index);
+    return index <= visibleIndex ? undefined : this.caughtUp(index, caller);
   }
 
   whenApplied(index: number): Promise<void> | undefined {
@@ -233,13 +235,13 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   /** Like `whenApplied`, without a timeout. */
-  async caughtUp(index: number): Promise<void> {
-    await this.await(index)?.promise;
+  async caughtUp(index: number, caller?: ProposeOptions): Promise<void> {
+    await this.await(index, caller)?.promise;
   }
 
   /** Entries are applied and their rows are flushed lazily. A reader now waits for them, so request a batch. */
-  private await(index: number): Waited | undefined {
-    const waited = this.applied.when(index);
+  private await(index: number, caller?: ProposeOptions): Waited | undefined {
+    const waited = this.applied.when(index, caller);
     if (waited === undefined || this.isAtRest) return waited;
     if (this.raft.role === 'follower') {
       this.laziness.decide(false);
@@ -258,6 +260,8 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   tick(): void {
+    this.proposals.dropUnwanted();
+    if (this.applied.isAwaited) this.applied.dropUnwanted(this.options.clock.monotonicMs());
     if (this.isAtRest) return;
     this.raft.tick();
     this.pump();
