@@ -9,6 +9,15 @@ const KEYS_PER_QUERY_MAX = 1024;
 const RANGES_PER_QUERY_MAX = 128;
 /** Keys and ranges each get half of the connections, so that long scans do not delay appends. */
 const QUERIES_OF_A_SORT_MAX = READ_CONNECTIONS / 2;
+/**
+ * Calls share these reads, so a read stays when its callers go.
+ * @limit postgres Reads of single rows that wait for a connection, and likewise reads of ranges. `UNAVAILABLE`.
+ */
+export const WAITING_READS_MAX = 50_000;
+const TOO_MANY_READS = new RingfoldError(
+  'UNAVAILABLE',
+  `${WAITING_READS_MAX} reads wait for the database already; try again later`,
+);
 
 /** A row to fetch. One of the two methods is called, once. */
 export interface KeyRequest {
@@ -116,6 +125,7 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
   private readonly send: (requests: readonly Request[]) => Promise<Request[]>;
   /** By group, the longest waiting first. Only requests of one group can share a query. */
   private readonly waiting = new Map<number | string, Request[]>();
+  private waitingCount = 0;
   private underWayCount = 0;
   private isScheduled = false;
 
@@ -126,6 +136,11 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
   }
 
   add(group: number | string, request: Request): void {
+    if (this.waitingCount === WAITING_READS_MAX) {
+      request.onFailed(TOO_MANY_READS);
+      return;
+    }
+    this.waitingCount++;
     const alike = this.waiting.get(group);
     if (alike === undefined) this.waiting.set(group, [request]);
     else alike.push(request);
@@ -145,6 +160,7 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
     let [group, requests] = first;
     this.waiting.delete(group);
     if (requests.length > this.countMax) this.waiting.set(group, requests.splice(this.countMax));
+    this.waitingCount -= requests.length;
     this.underWayCount++;
     this.schedule();
     try {
@@ -153,6 +169,7 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
       // Fail the waiting requests too. Otherwise they would pile up, only to meet the same failure one after another.
       const failed = [requests, ...this.waiting.values()].flat();
       this.waiting.clear();
+      this.waitingCount = 0;
       for (const request of failed) request.onFailed(RingfoldError.from(thrown));
     }
     this.underWayCount--;

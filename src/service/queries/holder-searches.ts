@@ -78,7 +78,12 @@ export class HolderSearches {
         ? undefined
         : new Promise<void>((resolve) => clock.defer(resolve)));
       const { keys, answer } = queue.shift()!;
-      await this.#askAll(index, [...keys.values()], isRepair).then(answer.resolve, answer.reject);
+      await this.#askAll(index, [...keys.values()], isRepair).then(answer.resolve, (thrown) => {
+        answer.reject(thrown);
+        // Runs would pile up behind a silent partition. A write that is still wanted searches again.
+        if (RingfoldError.from(thrown).retryable)
+          for (const run of queue.splice(1)) run.answer.reject(thrown);
+      });
     } while (queue.length > 0);
     this.#queues.delete(`${index} ${isRepair}`);
   }
