@@ -295,7 +295,7 @@ describe('a cluster that is degraded', () => {
     expect(stdout.split('\n').filter((line) => line.startsWith('warning: '))).toEqual([
       "warning: index 'city' version 2 was changed, but its version was not. Raise it, so that everything is counted again",
       "warning: index 'sku' version 1 left out 7 events or customers, so its reads fail. One failure: why",
-      `warning: index 'login' version 1 is unique, but customers share 2 keys, such as "ana". They existed already, or a history, a redaction or a new version has made them. \`ringfold totals\` counts the holders of each key, and \`ringfold find\` lists them. Give all but one another key, or remove them`,
+      `warning: index 'login' version 1 is unique, but customers share 2 keys, such as "ana". They existed already, or a history, a backup, a redaction or a new version has made them. \`ringfold totals\` counts the holders of each key, and \`ringfold find\` lists them. Give all but one another key, or remove them`,
     ]);
   });
 

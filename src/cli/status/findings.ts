@@ -254,8 +254,8 @@ function derived({ members, featureLevel }: ClusterStatus): Finding[] {
       add(
         'derived_clashing',
         `is unique, but customers share ${counted(clashes, 'key')}, such as ${printable(clashingKey)}. They existed ` +
-          'already, or a history, a redaction or a new version has made them. `ringfold totals` counts the holders ' +
-          'of each key, and `ringfold find` lists them. Give all but one another key, or remove them',
+          'already, or a history, a backup, a redaction or a new version has made them. `ringfold totals` counts the ' +
+          'holders of each key, and `ringfold find` lists them. Give all but one another key, or remove them',
       );
     return findings;
   });

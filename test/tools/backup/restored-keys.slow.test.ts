@@ -1,7 +1,11 @@
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { connectAdmin, RingfoldError } from '../../../src/client/index.js';
 import { defineAggregate, defineIndex, z } from '../../../src/core/model/index.js';
 import { collect } from '../../support/collect.js';
+import { runAt } from '../../support/real-node.js';
 import { TestCluster } from '../../support/restoring.js';
+import { temporaryDirectory } from '../../support/temporary-directory.js';
 
 const user = defineAggregate({
   type: 'user',
@@ -54,6 +58,35 @@ const refused = (key: string, index: string) => ({
   error: expect.stringContaining(
     `customer 'bob' already has the key "${key}" in the unique index '${index}'; nothing was stored. Give that customer another key`,
   ),
+});
+
+it('status reports a key that has changed hands between two parts of a backup', async () => {
+  const source = await TestCluster.start({ aggregates, partitions: 2 });
+  const name = ({ client }: TestCluster, customerId: string, data: string) =>
+    client.append(customerId, { type: 'named', data }, { aggregate: 'user' });
+  // Bob is in the first partition, and Ana in the second, which is read again from a new snapshot.
+  await name(source, 'bob', 'shared');
+  const admin = connectAdmin(source.nodes[0]!.controlAddress);
+  const read = admin.backups.read.bind(admin.backups);
+  let reads = 0;
+  admin.backups.read = async function* (request, options) {
+    if (++reads !== 2) return yield* read(request, options);
+    await name(source, 'bob', 'other');
+    await name(source, 'ana', 'shared');
+    throw new RingfoldError('UNAVAILABLE', 'the connection was lost');
+  };
+  const backup = join(await temporaryDirectory(), 'backup');
+  expect(await runAt(source.nodes[0]!, ['backup', backup], { adminAt: () => admin })).toMatchObject({
+    exitCode: 0,
+  });
+
+  const copy = await TestCluster.start({ aggregates, partitions: 2 });
+  await copy.restore(backup);
+  const holders = await copy.client.find('login', 'shared').toArray();
+  expect(holders.map(({ customerId }) => customerId).sort()).toEqual(['ana', 'bob']);
+  await expect(name(copy, 'eve', 'shared')).rejects.toMatchObject({ code: 'KEY_TAKEN' });
+  const status = await copy.run(['status']);
+  expect(status.stdout.replace(/\s+/g, ' ')).toMatch(/customers share 1 key, such as "shared".*a backup/);
 });
 
 describe('restore --customer', () => {
