@@ -1,6 +1,7 @@
 import pg from 'pg';
 
-const UNBOUND = 'the server does not authenticate with channel binding, and channel_binding is require';
+export const UNBOUND =
+  'the server does not authenticate with channel binding, and channel_binding is require';
 
 /** A client for `channel_binding=require`. The driver only prefers channel binding, and accepts any other method. */
 export class ChannelBoundClient extends pg.Client {

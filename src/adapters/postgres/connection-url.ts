@@ -1,5 +1,6 @@
 /** Reads a URL as libpq does: https://www.postgresql.org/docs/current/libpq-connect.html. No error quotes the URL. */
 import { existsSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ConnectionOptions, createSecureContext } from 'node:tls';
@@ -63,25 +64,6 @@ type Parameters = Partial<Record<Parameter, string>>;
 const OTHER_LIBPQ_PARAMETERS =
   /^(?:(?:keepalives|ssl|gss|krb|require|oauth|tcp|load_balance|fallback)[a-z_]+|hostaddr|client_encoding|service|replication)$/;
 
-/**
- * The other variables that change where or how safely libpq connects, each with the values that ask for what a node does
- * anyway. The driver follows PGSSLNEGOTIATION. See https://www.postgresql.org/docs/current/libpq-envars.html.
- */
-const UNSUPPORTED_VARIABLES: Readonly<Record<string, readonly string[]>> = {
-  PGSERVICE: [],
-  PGHOSTADDR: [],
-  PGREQUIREAUTH: [],
-  PGREQUIREPEER: [],
-  PGGSSENCMODE: ['disable', 'prefer'],
-  PGMINPROTOCOLVERSION: ['3.0'],
-  PGSSLCRL: [],
-  PGSSLCRLDIR: [],
-  PGSSLCERTMODE: ['allow'],
-  PGSSLSNI: ['1'],
-  PGSSLMINPROTOCOLVERSION: ['tlsv1', 'tlsv1.1', 'tlsv1.2'],
-  PGSSLMAXPROTOCOLVERSION: ['tlsv1.3'],
-};
-
 const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'];
 const DEFAULT_PORT = 5432;
 const CONNECT_TIMEOUT_MS = 3000;
@@ -108,9 +90,12 @@ export function connectionSettings(url: string, environment: Environment): Conne
   if (channelBinding !== 'disable' && channelBinding !== 'prefer' && channelBinding !== 'require')
     throw invalidUrl('channel_binding must be one of disable, prefer, require');
   if (channelBinding === 'require' && mode === 'disable')
-    throw invalidUrl('channel_binding=require needs TLS, which sslmode=disable turns off');
-  const tls = mode === 'disable' ? undefined : tlsOf(mode, given);
-  refuseUnsupported(environment, servers.every(({ host }) => host.startsWith('/')) ? undefined : tls);
+    throw invalidUrl(
+      `${inUrl.channel_binding ? 'channel_binding' : 'PGCHANNELBINDING'}=require needs TLS, which sslmode=disable turns off. Remove one of them`,
+    );
+  const readTls = () => tlsOf(mode, given, environment.PGSSLCERTMODE !== 'disable');
+  const tls = mode === 'disable' ? undefined : readTls();
+  refuseUnsupported(environment, (given.host ?? '').split(','), tls);
   const authorityFile = given.sslrootcert === 'system' ? undefined : given.sslrootcert;
   const hasFiles = tls !== undefined && canBeReadAgain([authorityFile, given.sslcert, given.sslkey]);
   return {
@@ -129,7 +114,7 @@ export function connectionSettings(url: string, environment: Environment): Conne
     keepAliveMs: keepAliveMsOf(given),
     channelBinding,
     tls,
-    reloadTls: () => (hasFiles ? tlsOf(mode, given) : tls),
+    reloadTls: () => (hasFiles ? readTls() : tls),
     allowsPlainText: SSL_MODES.indexOf(mode) < SSL_MODES.indexOf('require') && channelBinding !== 'require',
   };
 }
@@ -175,15 +160,37 @@ function unsupported(name: string, mayBePassword: boolean): RingfoldError {
   return invalidUrl(`${problem}. Supported are: ${Object.keys(PARAMETERS).join(', ')}`);
 }
 
-/** @param tls undefined if no connection uses TLS */
-function refuseUnsupported(environment: Environment, tls: ConnectionOptions | undefined): void {
-  for (const [name, harmless] of Object.entries(UNSUPPORTED_VARIABLES)) {
-    const value = environment[name]?.toLowerCase();
-    if (value && !harmless.includes(value) && (tls !== undefined || !name.startsWith('PGSSL')))
+/**
+ * Refuses the other variables with which libpq would connect elsewhere, or more safely. The driver follows
+ * PGSSLNEGOTIATION. See https://www.postgresql.org/docs/current/libpq-envars.html.
+ * @param hosts as given: for an empty one, libpq uses a Unix socket, and a node uses localhost
+ */
+function refuseUnsupported(
+  environment: Environment,
+  hosts: string[],
+  ofTcp: ConnectionOptions | undefined,
+): void {
+  const tcpHosts = hosts.filter((host) => !host.startsWith('/'));
+  const tls = tcpHosts.length > 0 ? ofTcp : undefined;
+  const isNoneOf = (name: string, ...harmless: string[]) =>
+    !harmless.includes(`${environment[name]}`.toLowerCase());
+  const matters = {
+    PGSERVICE: true,
+    PGHOSTADDR: true,
+    PGREQUIREAUTH: true,
+    PGREQUIREPEER: hosts.some((host) => host === '' || host.startsWith('/')),
+    PGGSSENCMODE: isNoneOf('PGGSSENCMODE', 'disable', 'prefer'),
+    PGMINPROTOCOLVERSION: isNoneOf('PGMINPROTOCOLVERSION', '3.0'),
+    PGSSLCRL: tls?.rejectUnauthorized,
+    PGSSLCRLDIR: tls?.rejectUnauthorized,
+    PGSSLSNI: tls && isNoneOf('PGSSLSNI', '1') && tcpHosts.some((host) => isIP(host) === 0),
+    PGSSLMINPROTOCOLVERSION: tls && isNoneOf('PGSSLMINPROTOCOLVERSION', 'tlsv1', 'tlsv1.1', 'tlsv1.2'),
+  };
+  for (const [name, doesMatter] of Object.entries(matters))
+    if (environment[name] && doesMatter)
       throw invalidUrl(
         `psql follows the variable ${name}, but a node cannot. Unset it to connect without it`,
       );
-  }
   // libpq reads this file only together with an authority's file.
   const revocations = defaultFile('root.crl');
   if (tls?.ca !== undefined && existsSync(revocations))
@@ -217,7 +224,7 @@ function defaultSslMode({ sslrootcert }: Parameters, servers: readonly Server[])
   return servers.every(({ host }) => host.startsWith('/') || isLoopback(host)) ? 'prefer' : 'require';
 }
 
-function tlsOf(mode: string, given: Parameters): ConnectionOptions {
+function tlsOf(mode: string, given: Parameters, sendsCertificate: boolean): ConnectionOptions {
   const { sslrootcert } = given;
   const usesSystem = sslrootcert === 'system';
   if (usesSystem && mode !== 'verify-full') throw invalidUrl('sslrootcert=system needs sslmode=verify-full');
@@ -225,7 +232,7 @@ function tlsOf(mode: string, given: Parameters): ConnectionOptions {
   if (mode === 'verify-ca' && ca === undefined) throw invalidUrl('sslmode=verify-ca needs sslrootcert');
   return {
     ...(ca && { ca }),
-    ...identityOf(given),
+    ...(sendsCertificate && identityOf(given)),
     rejectUnauthorized: mode === 'verify-full' || ca !== undefined,
     ...(mode !== 'verify-full' && { checkServerIdentity: () => undefined }),
   };

@@ -66,7 +66,8 @@ function poolerRemedy(reason: string): string | undefined {
 }
 
 function connectionRemedy(reason: string): string {
-  if (/channel binding/.test(reason)) return 'Have the server use TLS and scram-sha-256';
+  if (/channel binding/.test(reason))
+    return 'Connect over TCP to a server with TLS and scram-sha-256, or do without channel_binding in --postgres and PGCHANNELBINDING';
   if (/does not support SSL/.test(reason))
     return 'Turn on TLS in the server. If nobody else can read the network, set sslmode=disable in --postgres';
   if (/certificate|SSL/i.test(reason)) return 'Check sslmode, sslrootcert and sslcert in --postgres';

@@ -1,7 +1,7 @@
 import { isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, checkServerIdentity } from 'node:tls';
 import pg from 'pg';
-import { ChannelBoundClient } from './channel-bound-client.js';
+import { ChannelBoundClient, UNBOUND } from './channel-bound-client.js';
 import type { ConnectionSettings, Server } from './connection-url.js';
 import { NOT_ADMITTED } from './database-errors.js';
 import { passwordFor } from './password-file.js';
@@ -37,7 +37,7 @@ export class ServerConnector {
 
   /** Opens a session. It throws the driver's errors untranslated. */
   async connect(): Promise<Session> {
-    const { tls, allowsPlainText } = this.#settings;
+    const { tls, allowsPlainText, channelBinding } = this.#settings;
     if (this.#stalledCount >= STALLED_LOGINS_MAX)
       throw new Error('the server has not finished earlier logins');
     if (tls === undefined || this.#server.host.startsWith('/'))
@@ -45,8 +45,9 @@ export class ServerConnector {
     try {
       return await this.#logIn(this.#newClient(true), false);
     } catch (refusal) {
-      const refusesTls = isNotAdmitted(refusal) || /does not support SSL/.test(String(refusal));
-      if (!refusesTls || !allowsPlainText) throw refusal;
+      const lacksTls = /does not support SSL/.test(String(refusal));
+      if (lacksTls && channelBinding === 'require') throw new Error(UNBOUND);
+      if (!(lacksTls || isNotAdmitted(refusal)) || !allowsPlainText) throw refusal;
       return await this.#logIn(this.#newClient(false), true).catch((thrown: unknown) => {
         // If the server refuses both attempts, report why it refused the encrypted one.
         throw isNotAdmitted(thrown) && isNotAdmitted(refusal) ? refusal : thrown;

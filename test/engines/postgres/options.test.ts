@@ -82,15 +82,10 @@ describe('the URL of --postgres', () => {
     'PGSERVICE=shop',
     'PGHOSTADDR=127.0.0.2',
     'PGREQUIREAUTH=scram-sha-256',
-    'PGREQUIREPEER=postgres',
     'PGGSSENCMODE=require',
     'PGMINPROTOCOLVERSION=3.2',
-    'PGSSLCRL=revoked.pem',
-    'PGSSLCRLDIR=revoked',
-    'PGSSLCERTMODE=require',
     'PGSSLSNI=0',
     'PGSSLMINPROTOCOLVERSION=TLSv1.3',
-    'PGSSLMAXPROTOCOLVERSION=TLSv1.2',
   ])('is refused beside %s', (variable) => {
     const [name, value] = variable.split('=') as [string, string];
     expect(thrownBy(() => connectionSettings(SHOP, { [name]: value }))).toMatchObject({
@@ -100,6 +95,35 @@ describe('the URL of --postgres', () => {
   });
 
   it.each([
+    ['PGREQUIREPEER', `${SHOP}?host=/run/postgresql`],
+    ['PGREQUIREPEER', `${SHOP}?host=db,/run/postgresql`],
+    ['PGREQUIREPEER', 'postgres:///shop'],
+    ['PGSSLCRL', `${SHOP}?sslmode=verify-full`],
+    ['PGSSLCRL', `${SHOP}?sslmode=require&sslrootcert=${certificate('authority')}`],
+    ['PGSSLCRLDIR', `${SHOP}?sslmode=verify-ca&sslrootcert=${certificate('authority')}`],
+  ])('is refused beside %s where that protects the connection (%#)', (name, url) => {
+    expect(thrownBy(() => connectionSettings(url, { [name]: 'x' })).message).toContain(
+      `the variable ${name},`,
+    );
+  });
+
+  it('sends no certificate with PGSSLCERTMODE=disable', () => {
+    const url = `${SHOP}?sslcert=${certificate('node')}&sslkey=missing`;
+    const { tls, reloadTls } = connectionSettings(url, { PGSSLCERTMODE: 'disable' });
+    expect([tls?.cert, reloadTls()?.cert]).toEqual([undefined, undefined]);
+  });
+
+  it('names PGCHANNELBINDING if that is what needs TLS', () => {
+    const environment = { PGCHANNELBINDING: 'require' };
+    expect(thrownBy(() => connectionSettings(`${SHOP}?sslmode=disable`, environment)).message).toContain(
+      'PGCHANNELBINDING=require needs TLS',
+    );
+  });
+
+  it.each([
+    ['', { PGREQUIREPEER: 'postgres', PGSSLCRL: 'revoked.pem', PGSSLCRLDIR: 'revoked' }],
+    ['', { PGSSLCERTMODE: 'disable', PGSSLMAXPROTOCOLVERSION: 'TLSv1.2' }],
+    ['host=127.0.0.1', { PGSSLCERTMODE: 'require', PGSSLSNI: '0' }],
     ['', { PGSERVICE: '', PGSERVICEFILE: 'services', PGSYSCONFDIR: '/etc', PGDATA: '/data', PGTZ: 'UTC' }],
     ['', { PGGSSENCMODE: 'disable', PGKRBSRVNAME: 'pg', PGCLIENTENCODING: 'UTF8', PGSSLCOMPRESSION: '0' }],
     ['', { PGSSLMINPROTOCOLVERSION: 'TLSv1.2', PGSSLMAXPROTOCOLVERSION: 'TLSv1.3', PGSSLSNI: '1' }],

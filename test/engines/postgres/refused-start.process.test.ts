@@ -212,6 +212,8 @@ describe.runIf(programs)('starting a node on PostgreSQL', () => {
       expect(await refusal(urlOf(shop, 'sslmode=require'))).toMatch(LACKS_TLS);
       vi.stubEnv('PGSSLMODE', 'require');
       expect(await refusal(urlOf(shop))).toMatch(LACKS_TLS);
+      vi.stubEnv('PGCHANNELBINDING', 'require');
+      expect(await refusal(urlOf(shop))).toMatch(/^INVALID_CONF.*server with TLS.*PGCHANNELBINDING/);
     });
 
     it('sends no plain text to another machine unless the URL allows it', async () => {
