@@ -17,10 +17,10 @@ type Variables = Record<string, string | undefined>;
 const EXPIRY = '2999-01-01T00:00:00Z';
 const NO_KEYS = { AWS_ACCESS_KEY_ID: undefined, AWS_SECRET_ACCESS_KEY: undefined };
 
-async function serve(body: string) {
+async function serve(body: string, status = 200) {
   const requests: IncomingMessage[] = [];
   const server = createServer((request, response) => {
-    requests.push(request.resume().on('end', () => response.end(body)));
+    requests.push(request.resume().on('end', () => response.writeHead(status).end(body)));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());
@@ -71,6 +71,17 @@ it.each([
   expect(proxy.requests).toMatchObject([{ method: 'CONNECT', url: `localhost:${s3.port}` }]);
   await expect.poll(() => proxy.connections.size).toBe(0);
 });
+
+it.each(['', '<html><body>Sign in<hr></body></html>', 'Sign in'])(
+  "asks for the proxy's password after a 407 over plain HTTP with the body %j",
+  async (body) => {
+    const { list } = await start();
+    const proxy = await serve(body, 407);
+    await expect(list({ http_proxy: proxy.url })).rejects.toThrow(
+      /through the proxy .* status 407.* user and password in HTTP_PROXY/,
+    );
+  },
+);
 
 it('refuses a proxy that is no web proxy', async () => {
   const { proxy, list } = await start();

@@ -84,6 +84,12 @@ function explain(error: Thrown, bucket: string, server: S3Server, attempts: numb
     ];
   if (transience === 'failing')
     return ['STORAGE_FAILED', `${store} keeps failing (${answerOf(error)}${tried}). Try again later`];
+  // Over plain HTTP, a proxy's refusal arrives as the answer to the request.
+  if (status === 407)
+    return [
+      'STORAGE_FAILED',
+      `${store} cannot be reached (the proxy answered with status 407). Check the user and password in HTTP_PROXY, or add the host to NO_PROXY`,
+    ];
   if (error instanceof ProxyError)
     return [
       'STORAGE_FAILED',
