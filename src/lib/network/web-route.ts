@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
+import { createRequire } from 'node:module';
 import { BlockList, isIP } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { HttpProxyAgent } from 'http-proxy-agent';
@@ -56,6 +57,7 @@ export class WebRoute {
  * https:// proxy no server name. The libraries take a signal, which closes the connection at any stage.
  */
 function proxyAgent(url: URL, proxy: URL, proxyMsMax: number, closed: AbortSignal): http.Agent {
+  silenceRequestLog();
   const Agent = url.protocol === 'https:' ? HttpsProxyAgent : HttpProxyAgent;
   const agent: Pick<HttpProxyAgent<string>, 'connect' | 'connectOpts' | 'proxy'> & http.Agent = new Agent(
     proxy.origin,
@@ -94,6 +96,12 @@ function proxyAgent(url: URL, proxy: URL, proxyMsMax: number, closed: AbortSigna
     }
   };
   return agent;
+}
+
+/** Under DEBUG=*, http-proxy-agent prints whole requests, with their credentials, through its own copy of `debug`. */
+function silenceRequestLog(): void {
+  const debug = createRequire(import.meta.resolve('http-proxy-agent'))('debug');
+  if (debug.enabled('http-proxy-agent')) debug.enable(`${debug.disable()},-http-proxy-agent`);
 }
 
 function proxyError(status: number, error?: NodeJS.ErrnoException): ProxyError {

@@ -32,6 +32,26 @@ it("reaches an HTTPS receiver through HTTPS_PROXY, and checks the receiver's cer
   expect(receiver.requests).toHaveLength(1);
 });
 
+it.each(['http', 'https'] as const)('DEBUG=* shows no credentials of a request over %s', async (scheme) => {
+  const receiver = await new TestReceiver(scheme).listen();
+  const proxy = await TestProxy.start(receiver.url);
+  const words = [join(ROOT, 'bin/ringfold.js'), 'forward', 'crm', '--url', receiver.url, '--test'];
+  const env = {
+    DEBUG: '*',
+    RINGFOLD_WEBHOOK_SECRET: SECRET,
+    RINGFOLD_WEBHOOK_HEADERS: 'X-Key: hidden',
+    [`${scheme}_proxy`]: `ana:hidden@${proxy.host}`,
+    NODE_EXTRA_CA_CERTS: join(ROOT, 'test/support/certificates/authority.pem'),
+  };
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, words, { env });
+  expect(stdout).toContain('answered 204');
+  expect(proxy.requests).toMatchObject([
+    { headers: { 'proxy-authorization': `Basic ${btoa('ana:hidden')}` } },
+  ]);
+  expect(stderr).not.toContain('hidden');
+  expect(stderr).not.toContain(btoa('ana:hidden'));
+});
+
 it.each([
   ['https', 'localhost', 'localhost'],
   ['http', 'localhost', 'localhost'],
