@@ -221,6 +221,19 @@ it('HTTP does not deny a write at its deadline, nor a removal in a failover', as
   expect(removal).toMatchObject({ status: 503, json: { details: { outcome: 'unknown' } } });
 });
 
+it.each([
+  ['DELETE /v1/customers/ana', 'remove', undefined, /Repeat a removal only after a GET/],
+  ['DELETE /v1/persons/ana?version=1', 'getPerson', undefined, /GET the person again/],
+  ['POST /v1/persons', 'identify', { customerId: 'ana' }, /Repeat the request: it finishes/],
+  ['PUT /v1/customers/ana/links/bob', 'link', undefined, /Repeat the request: it finishes/],
+  ['POST /v1/consumers/mail/skip', 'changeConsumer', undefined, /Check with a GET whether/],
+])('HTTP gives %s advice that fits it', async (request, call, json, advice) => {
+  const { store, server } = await httpNode();
+  const fail = () => Promise.reject(new RingfoldError('UNAVAILABLE', 'the leader has changed'));
+  Object.assign(store, { [call]: fail });
+  expect((await askHttp(server.url, request, { json })).json.detail).toMatch(advice);
+});
+
 it('a refusal that ends the shared stream does not deny the writes that run on it', async () => {
   let frames = 0;
   const address = await scriptedNode(({ calls: [call] }, write, fail) => {

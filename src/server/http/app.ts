@@ -226,7 +226,7 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
       sizeBytes = holdAnswer(http, answer, isRead);
     } catch (thrown) {
       monitor?.end(startedAtMs, { trace }, thrown);
-      throw isWrite ? writeFailure(thrown, call?.appendId) : thrown;
+      throw isWrite ? writeFailure(thrown, call?.appendId, operation.advice) : thrown;
     }
     monitor?.endList(startedAtMs, { trace }, operation.failuresIn?.(answer) ?? [undefined]);
     const turn = beforeCoding(clock, sizeBytes);

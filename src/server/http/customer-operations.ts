@@ -10,7 +10,7 @@ import { momentText, parseLastMoment } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
 import { eventPage } from './event-page.js';
 import { eventJson, StoredJson } from './json-text.js';
-import { type Operation, operation } from './operation.js';
+import { type Operation, operation, REPEAT_TO_FINISH } from './operation.js';
 import { withHint } from './other-aggregates.js';
 import { HttpRefusal } from './problem.js';
 import { RECEIPT, receiptOf } from './receipt.js';
@@ -215,6 +215,7 @@ function removeCustomer({ calls }: HttpEnvironment): Operation {
     method: 'DELETE',
     path: '/v1/customers/{id}',
     summary: 'Remove a customer for good',
+    advice: 'Repeat a removal only after a GET, because a repeat also removes what was appended since.',
     rights: "`--remove '*'`, or `--remove` for the one aggregate",
     parameters: {
       ...CUSTOMER,
@@ -245,6 +246,7 @@ function redactEvent({ calls }: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/customers/{id}/events/{revision}/redact',
     summary: 'Replace one value of a stored event for good',
+    advice: REPEAT_TO_FINISH,
     rights: '`--remove`, `--read` and `--unmasked` for the aggregate, and `--append` to use `with`',
     parameters: { ...STREAM, revision: schemas.count.describe("The event's revision."), ...RECEIPT },
     body: schemas.Redact,

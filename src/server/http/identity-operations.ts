@@ -2,12 +2,13 @@ import { z } from 'zod';
 import type { IdentifierChange } from '../../core/shop/people.js';
 import { momentText } from '../../lib/time/moment.js';
 import type { HttpEnvironment } from './environment.js';
-import { type Operation, operation } from './operation.js';
+import { type Operation, operation, REPEAT_TO_FINISH } from './operation.js';
 import * as schemas from './people-schemas.js';
 import { CUSTOMER, PAGE, timeMsOf } from './shared-parameters.js';
 
 const LINK_RIGHTS = '`--link`';
 const LINK = {
+  advice: REPEAT_TO_FINISH,
   path: '/v1/customers/{id}/links/{otherId}',
   rights: LINK_RIGHTS,
   parameters: {
@@ -46,6 +47,7 @@ function identify({ calls }: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/persons',
     summary: 'Find or create the customer that some ids name, and link them',
+    advice: REPEAT_TO_FINISH,
     rights: LINK_RIGHTS,
     parameters: {},
     body: schemas.Identify,

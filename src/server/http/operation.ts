@@ -16,6 +16,9 @@ const deadlineMs = z
   .default(DEADLINE_MS_DEFAULT)
   .describe('Time limit for the request, in milliseconds.');
 
+/** The advice of a write in several steps. */
+export const REPEAT_TO_FINISH = 'Repeat the request: it finishes what is left.';
+
 /** A request that has been admitted and checked. */
 export interface Call<Body = unknown> {
   readonly body: Body;
@@ -58,6 +61,8 @@ interface Description {
   readonly isLookup?: boolean;
   /** The operation changes nothing, although its method is not GET. */
   readonly onlyReads?: boolean;
+  /** What to do after an unknown outcome, if the write has no append id. Default: check before a repeat. */
+  readonly advice?: string;
   /** The operation checks its body itself, so the schema only describes it. */
   readonly checksBody?: boolean;
   /** Refuses a body whose lists are too long. It runs before the schema has checked the body's shape. */

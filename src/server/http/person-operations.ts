@@ -175,6 +175,7 @@ function removePerson(environment: HttpEnvironment): Operation {
     method: 'DELETE',
     path: '/v1/persons/{id}',
     summary: "Remove a person's customers and identifiers for good",
+    advice: 'GET the person again, and remove what is left with that `version`.',
     rights: "`--remove '*'` and `--read customer`",
     parameters: {
       ...CUSTOMER,

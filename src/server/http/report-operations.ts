@@ -4,7 +4,7 @@ import { isConstraintError } from '../../core/model/constraints.js';
 import { checkReport } from '../../features/reports/check-report.js';
 import type { HttpEnvironment } from './environment.js';
 import { orderJson } from './json-text.js';
-import { type Operation, operation } from './operation.js';
+import { type Operation, operation, REPEAT_TO_FINISH } from './operation.js';
 import { OrderPage } from './order-schemas.js';
 import { BY, found, whoOf } from './person-operations.js';
 import { problemOf } from './problem.js';
@@ -36,6 +36,7 @@ function report({ calls, clock, logger }: HttpEnvironment): Operation {
     path: '/v1/reports',
     summary: 'Report orders, payments, refunds or profiles, and store what is new',
     description: 'It is safe to repeat. A list gets a list of results, in the same order.',
+    advice: REPEAT_TO_FINISH,
     rights: '`--append customer`, or `--link` and each event type that the report can store',
     parameters: {},
     body: schemas.Reports,

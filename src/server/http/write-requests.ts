@@ -41,13 +41,15 @@ export function expectationOf(call: Call): ExpectedRevision {
 }
 
 /** Returns the error of a request that writes. It says if the outcome is unknown, and how to repeat the write safely. */
-export function writeFailure(thrown: unknown, appendId: Uint8Array | undefined): unknown {
+export function writeFailure(
+  thrown: unknown,
+  appendId: Uint8Array | undefined,
+  text = 'Check with a GET whether it was done, before you repeat it.',
+): unknown {
   if (!(thrown instanceof RingfoldError) || thrown.details.outcome === 'done') return thrown;
   const attempts = new WriteAttempts();
   return attempts.finalError(attempts.failed(thrown), () =>
-    appendId === undefined
-      ? { text: 'Repeat a removal only after a GET, because a repeat also removes what was appended since.' }
-      : adviceToRepeat('the Idempotency-Key', uuidText(appendId)),
+    appendId === undefined ? { text } : adviceToRepeat('the Idempotency-Key', uuidText(appendId)),
   );
 }
 
