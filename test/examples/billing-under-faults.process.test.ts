@@ -10,6 +10,7 @@ import type { Prng } from '../../src/lib/numbers/prng.js';
 import { ROOT } from '../docs/markdown.js';
 import { signal } from '../engines/raft/faults/fault.js';
 import { LocalCluster, type LocalNode } from '../support/local-cluster.js';
+import { installedPostgres, PostgresServer } from '../support/postgres-server.js';
 import { runRingfold, succeed } from '../support/ringfold-process.js';
 import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -38,15 +39,26 @@ const CLIENTS = 4;
 const WRITES_PER_STEP = times(40, 200);
 const CALLS_PER_OUTAGE = 32;
 const TIMEOUT_MS = 1_200_000;
+const TITLE = 'billing agrees with the ledger of its callers after kills, pauses, removals, a restore';
+const programs = installedPostgres();
 
-it(
-  'billing agrees with the ledger of its callers after kills, pauses, a split, removals and a restore',
-  billUnderFaults,
+it(`${TITLE} and a split`, () => billUnderFaults(), TIMEOUT_MS);
+
+it.skipIf(programs === undefined)(
+  `${TITLE} and a crash of PostgreSQL`,
+  async () => {
+    const server = await PostgresServer.start(programs!);
+    onTestFinished(() => server.stop());
+    await billUnderFaults(server);
+  },
   TIMEOUT_MS,
 );
 
-async function billUnderFaults(): Promise<void> {
-  const cluster = await LocalCluster.start(3, { partitionCount: PARTITIONS, args: MODEL_ARGS });
+/** @param database undefined for the embedded engine */
+async function billUnderFaults(database?: PostgresServer): Promise<void> {
+  const argsFor = (schema: string) =>
+    database ? [...MODEL_ARGS, '--postgres', database.url, '--postgres-schema', schema] : MODEL_ARGS;
+  const cluster = await LocalCluster.start(3, { partitionCount: PARTITIONS, args: argsFor('billing') });
   await using open = new AsyncDisposableStack();
   const clients = Array.from({ length: CLIENTS }, () =>
     open.use(connect({ addresses: addressesOf(cluster) })),
@@ -54,7 +66,7 @@ async function billUnderFaults(): Promise<void> {
   const load = new BillingLoad(clients);
   const { ledger, outcomes } = load;
   open.defer(() => load.stop());
-  const faults = new Faults(cluster, load, seededPrng(2));
+  const faults = new Faults(cluster, load, seededPrng(2), database);
   const directory = join(await temporaryDirectory(), 'backup');
 
   for (let round = 0; round < ROUNDS; round++) await faults.injectEach();
@@ -78,7 +90,7 @@ async function billUnderFaults(): Promise<void> {
   expect([...outcomes.keys()]).not.toContain('INTERNAL');
   await cluster.killAll();
 
-  const copy = await LocalCluster.start(1, { partitionCount: PARTITIONS - 1, args: MODEL_ARGS });
+  const copy = await LocalCluster.start(1, { partitionCount: PARTITIONS - 1, args: argsFor('restored') });
   const { client, process: copyProcess } = copy.nodes[0]!;
   await succeed(['restore', directory, '--address', copyProcess.address]);
   startRenewals(copy);
@@ -126,12 +138,14 @@ class Faults {
   readonly #cluster: LocalCluster;
   readonly #load: BillingLoad;
   readonly #random: Prng;
+  readonly #database: PostgresServer | undefined;
   #renewals: ChildProcess;
 
-  constructor(cluster: LocalCluster, load: BillingLoad, random: Prng) {
+  constructor(cluster: LocalCluster, load: BillingLoad, random: Prng, database: PostgresServer | undefined) {
     this.#cluster = cluster;
     this.#load = load;
     this.#random = random;
+    this.#database = database;
     this.#renewals = startRenewals(cluster);
   }
 
@@ -140,7 +154,8 @@ class Faults {
     const faults = [
       ...[1, 1, 2].map((count) => () => this.#pause(count)),
       ...[1, 3].map((count) => () => this.kill(count)),
-      () => Promise.all([this.#split(), this.kill(1)]),
+      // Nodes on PostgreSQL refuse a split.
+      () => (this.#database ? this.#crash(this.#database) : Promise.all([this.#split(), this.kill(1)])),
       () => this.#killRenewals(),
     ];
     for (const inject of this.#random.shuffled(faults)) await inject();
@@ -162,6 +177,13 @@ class Faults {
     await this.#served();
   }
 
+  async #crash(database: PostgresServer): Promise<void> {
+    await database.halt();
+    await this.#load.ended(CALLS_PER_OUTAGE);
+    await database.resume();
+    await this.#served();
+  }
+
   async #killRenewals(): Promise<void> {
     expect(this.#renewals.kill('SIGKILL'), 'the renewals were running').toBe(true);
     this.#renewals = startRenewals(this.#cluster);
@@ -171,6 +193,7 @@ class Faults {
   /** Asks until it is done, because the node that has agreed may die before it says so. */
   async #split(): Promise<void> {
     const atHash = this.#random.between(1, 2 ** 32 - 1);
+    let reason: unknown;
     const isSplit = async () => {
       const { admin } = this.#cluster.running[0]!;
       const { partitions } = await admin.listPartitions();
@@ -178,7 +201,14 @@ class Faults {
       if (start < atHash) await admin.splitPartition({ partition, atHash });
       return start === atHash;
     };
-    await waitUntil(() => isSplit().catch(() => false), `a split at hash ${atHash}`);
+    const failed = (thrown: unknown) => {
+      reason = thrown;
+      return false;
+    };
+    await waitUntil(
+      () => isSplit().catch(failed),
+      () => `a split at hash ${atHash} (${reason})`,
+    );
   }
 
   #victims(count: number): LocalNode[] {
