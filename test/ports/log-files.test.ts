@@ -1,7 +1,9 @@
-import { expect, test } from 'vitest';
+import { open } from 'node:fs/promises';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { SegmentFiles } from '../../src/adapters/data-directory/segment-files.js';
 import { MemoryLogFiles } from '../../src/adapters/memory/memory-log-files.js';
 import { CrashLogDisk } from '../support/crash-log-disk.js';
+import { PerTurn } from '../support/per-turn.js';
 import { seededPrng } from '../support/seeds.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { logFilesConformance } from './log-files.js';
@@ -19,4 +21,23 @@ test('SegmentFiles leaves a small write to another thread if it must not block',
   await written;
   expect((await files.read(0))[0]).toBe(7);
   await files.close();
+});
+
+test('SegmentFiles grows a file in few turns of the event loop, since commits wait for that', async () => {
+  const directory = await temporaryDirectory();
+  const files = new SegmentFiles(directory);
+  await using handle = await open(directory);
+  const prototype = Object.getPrototypeOf(handle);
+  const { write } = prototype;
+  const writes = new PerTurn();
+  const spy = vi.spyOn(prototype, 'write').mockImplementation(function (this: unknown, ...values) {
+    writes.count();
+    return write.apply(this, values);
+  });
+  onTestFinished(() => spy.mockRestore());
+  await files.write(0, 4 * 2 ** 20, Buffer.of(7));
+  const bytes = await files.read(0);
+  await files.close();
+  expect(bytes.findIndex((byte) => byte !== 0)).toBe(4 * 2 ** 20);
+  expect(writes.counts.length).toBeLessThan(10);
 });

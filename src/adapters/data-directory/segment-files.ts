@@ -1,6 +1,7 @@
 import { constants, fdatasyncSync, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { mapInBatches } from '../../lib/async/batches.js';
 import { syncDirectory } from '../../lib/system/directories.js';
 import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 import { toStoreError } from '../level/level-errors.js';
@@ -14,6 +15,11 @@ const FIRST_SIZE_BYTES = 256 * 1024;
  * would then send a whole unit to the disk.
  */
 const ZEROS = Buffer.alloc(16 * 1024);
+/**
+ * Chunks that are written together. Each round takes a turn of the event loop, while commits wait. One chunk at a time
+ * would take a busy node so long that its disk would count as stalled.
+ */
+const ZERO_WRITES_MAX = 128;
 /**
  * A record of up to this size may be written on the main thread. Passing it to another thread and back would take
  * longer than its sync.
@@ -149,9 +155,12 @@ class SegmentFile {
 }
 
 async function writeZeros(handle: FileHandle, start: number, end: number): Promise<void> {
-  for (let at = start; at < end;) {
-    at += (await handle.write(ZEROS, 0, Math.min(ZEROS.length, end - at), at)).bytesWritten;
-  }
+  const chunkCount = Math.ceil((end - start) / ZEROS.length);
+  const starts = Array.from({ length: chunkCount }, (_, chunk) => start + chunk * ZEROS.length);
+  await mapInBatches(starts, ZERO_WRITES_MAX, async (from) => {
+    const to = Math.min(from + ZEROS.length, end);
+    for (let at = from; at < to;) at += (await handle.write(ZEROS, 0, to - at, at)).bytesWritten;
+  });
   await handle.datasync();
 }
 
