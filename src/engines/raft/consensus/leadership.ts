@@ -75,12 +75,12 @@ export class Leadership<Payload> {
   }
 
   tick(): void {
-    const { heartbeatTicks, electionTicks, sharedTicks } = this.state.options;
+    const { heartbeatTicks, electionTicks, isBeat } = this.state.options;
     this.tickNumber++;
     if (this.transfer !== undefined && this.tickNumber - this.transfer.sinceTick >= electionTicks.min) {
       this.transfer = undefined;
     }
-    if ((sharedTicks?.() ?? this.tickNumber) % heartbeatTicks === 0) {
+    if (isBeat?.() ?? this.tickNumber % heartbeatTicks === 0) {
       for (const progress of this.progresses) this.sendHeartbeat(progress);
     }
     for (const progress of this.progresses) {

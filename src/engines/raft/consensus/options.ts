@@ -16,8 +16,8 @@ export interface RaftOptions<Payload> {
   readonly isSick?: () => boolean;
   /** Must be well below `electionTicks.min`. */
   readonly heartbeatTicks: number;
-  /** The node's tick count. Leaders that share it send their heartbeats in the same tick, and so in the same frames. */
-  readonly sharedTicks?: () => number;
+  /** Whether this tick has heartbeats, instead of every `heartbeatTicks`. Leaders that share it also share their frames. */
+  readonly isBeat?: () => boolean;
   /** Bounds the unacknowledged append requests to one replica, together with `inFlightBytesMax`. */
   readonly inFlightMessagesMax: number;
   readonly inFlightBytesMax: number;

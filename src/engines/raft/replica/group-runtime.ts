@@ -98,7 +98,7 @@ export class GroupRuntime {
   }
 
   tick(): void {
-    this.timing.ticks++;
+    this.timing.tick(this.options.clock.monotonicMs());
     this.replicas.tick();
     if (this.timing.isBeat) this.frames.beat();
     if (this.timing.ticks % this.ticksPerQuestion === 0) this.belonging.askAgain();

@@ -48,6 +48,9 @@ export class RaftTiming {
   private readonly messageBounds: MessageBounds | undefined;
   /** Ticks since the node started. */
   ticks = 0;
+  /** Whether the leaders on this node send heartbeats in this tick. */
+  isBeat = false;
+  #beatAtMs: number | undefined;
 
   constructor({ tickMs, heartbeatMs, electionTimeoutMs, seed, messageBounds }: RaftTimingOptions) {
     this.tickMs = tickMs;
@@ -62,9 +65,11 @@ export class RaftTiming {
     this.messageBounds = messageBounds;
   }
 
-  /** Whether the leaders on this node send heartbeats in this tick. */
-  get isBeat(): boolean {
-    return this.ticks % this.heartbeatTicks === 0;
+  /** A busy node has fewer ticks, while its followers' timers go on. So a late tick has heartbeats too. */
+  tick(nowMs: number): void {
+    const isLate = nowMs - (this.#beatAtMs ?? nowMs) >= this.heartbeatTicks * this.tickMs;
+    this.isBeat = ++this.ticks % this.heartbeatTicks === 0 || isLate;
+    if (this.isBeat) this.#beatAtMs = nowMs;
   }
 
   /** Returns a replica's timing and limits. `seen` returns its view of the group, each time that it draws a timeout. */
@@ -77,7 +82,7 @@ export class RaftTiming {
     return {
       electionTicks: this.electionTicks,
       heartbeatTicks: this.heartbeatTicks,
-      sharedTicks: () => this.ticks,
+      isBeat: () => this.isBeat,
       inFlightMessagesMax: IN_FLIGHT_MESSAGES_MAX,
       inFlightBytesMax: IN_FLIGHT_BYTES_MAX,
       appendBytesMax: APPEND_BYTES_MAX,

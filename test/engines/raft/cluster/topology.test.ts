@@ -203,6 +203,19 @@ describe('the timing of groups', () => {
     expect(short.raftOptions(1, 1, () => ({ configuration, leader: 0 })).electionTicks.min).toBe(8);
   });
 
+  it('sends heartbeats by the clock when a busy node ticks late', () => {
+    const beatsAt = (timesMs: number[]) => {
+      const timing = new RaftTiming(options);
+      const { isBeat } = timing.raftOptions(1, 1, () => ({ configuration, leader: 0 }));
+      return timesMs.filter((nowMs) => {
+        timing.tick(nowMs);
+        return isBeat!();
+      });
+    };
+    expect(beatsAt([26, 52, 78, 104, 130, 156, 182, 208])).toEqual([104, 208]);
+    expect(beatsAt([26, 52, 78, 104, 254, 404, 554, 704])).toEqual([104, 254, 404, 554, 704]);
+  });
+
   it('has those who may succeed a leader campaign one after the other, in another order in the next group', () => {
     const timing = new RaftTiming(options);
     const ofVoters = { replicas: voters, nextReplicaId: 4 };
