@@ -25,6 +25,7 @@ import { nodeIsJoining, nodeIsStopping } from '../../ports/call-checks.js';
 import { within } from '../../ports/clock.js';
 import type { Peers } from '../../ports/engine.js';
 import { Ticker } from '../../ports/ticker.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { hasSteppedAside, whyCutOff } from '../routing/cut-off.js';
 import { forwardStream, serveStream } from '../routing/forwarding.js';
 import { inheritedCursors } from './inherited-checkpoint.js';
@@ -211,7 +212,10 @@ export class RoutedSubscription {
   }
 
   private async *merged(end: CallEnd): AsyncGenerator<SubscriptionStep> {
+    const { clock } = this.routes;
     for (;;) {
+      // One change of an owner wakes all subscriptions, so their rounds share a turn's time like new calls.
+      if (!clock.scheduler.admitCall()) await new TimeSlice(clock, 'Subscribe').next();
       // Reset first, so that a change during this round prevents the sleep at its end.
       this.wakeUp.reset();
       this.checkNotEnded(end);

@@ -10,6 +10,7 @@ import type { Feed } from '../../partition/feed/feed.js';
 import type { FeedStep } from '../../partition/feed/feed-step.js';
 import type { Partition } from '../../partition/partition.js';
 import { type Clock, within } from '../../ports/clock.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import { blaming, DAMAGE_CODES, ofEach, throwFirst } from './blamed-partitions.js';
 import { SilentProgress } from './silent-progress.js';
@@ -278,6 +279,8 @@ async function ownStepOf(
   { scans, context, clock }: SubscriptionOptions,
 ): Promise<FeedStep> {
   const { feed, partition } = followed;
+  // One commit wakes all subscribers, so their steps share a turn's time like new calls.
+  if (!clock.scheduler.admitCall()) await new TimeSlice(clock, 'Subscribe', context).next();
   partition.checkServing();
   try {
     return feed.needsScan
