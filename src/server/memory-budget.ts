@@ -25,6 +25,7 @@ import { Semaphore } from '../lib/async/semaphore.js';
 import { callerCancelled } from '../ports/call-checks.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
+import { TimeSlice } from '../ports/time-slice.js';
 
 /**
  * @limit node Memory for requests and unread answers, over all ports. `RESOURCE_EXHAUSTED`. One connection gets only
@@ -59,9 +60,17 @@ const REVIEW_INTERVAL_MS = 1_000;
  * connection do not count, and a smaller heap counts as 1 GiB.
  */
 const OPEN_CALLS_PER_GIB = 4_096;
-const OPEN_CALLS_MAX =
-  OPEN_CALLS_PER_GIB * Math.max(1, Math.round(getHeapStatistics().heap_size_limit / 2 ** 30));
+const HEAP_GIB = getHeapStatistics().heap_size_limit / 2 ** 30;
+const OPEN_CALLS_MAX = OPEN_CALLS_PER_GIB * Math.max(1, Math.round(HEAP_GIB));
 const OWN_CALLS = 4;
+/**
+ * The store keeps a stream's last message until it makes the next one. Charging for it would let waiting streams fill
+ * the budget that they wait for.
+ * @limit node Streams that wait for memory between two large messages, per GiB of heap limit. `RESOURCE_EXHAUSTED`;
+ * resume after the last message. One connection gets half of them.
+ */
+const PAUSED_STREAMS_PER_GIB = 256;
+export const PAUSED_STREAMS_MAX = Math.ceil(PAUSED_STREAMS_PER_GIB * HEAP_GIB);
 const RETRY_MS = 50;
 /** Long folds of one connection at a time, on LevelDB. Past this limit, its other uncached lookups wait. */
 const LONG_FOLDS_MAX = 32;
@@ -89,6 +98,8 @@ class Usage {
 interface Build {
   readonly call: CallMemory;
   readonly sizeBytes: number;
+  /** Whether it continues a stream after a large message. */
+  readonly resumes: boolean;
   readonly start: (end: () => void) => void;
   readonly reject: (reason: RingfoldError) => void;
 }
@@ -109,6 +120,10 @@ export class MemoryBudget {
   constructor(clock: Clock, logger: Logger) {
     this.clock = clock;
     this.logger = logger;
+  }
+
+  get pausedStreamCount(): number {
+    return this.queued.values().reduce((sum, connection) => sum + connection.pausedStreamCount, 0);
   }
 
   connect(transport: Transport): ConnectionMemory {
@@ -140,17 +155,22 @@ export class MemoryBudget {
     this.reportShortage();
   }
 
-  /** Starts queued builds once the callbacks of this turn have recorded what they hold. */
+  /**
+   * Starts queued builds once the callbacks of this turn have recorded what they hold. Each takes a step of the
+   * scheduler, because a connection that closes makes room for dozens.
+   */
   reportRelease(): void {
     if (this.queued.size === 0 || this.isStartDue) return;
     this.isStartDue = true;
-    this.clock.defer(() => {
+    new TimeSlice(this.clock, 'queuedAnswer').later(() => {
       this.isStartDue = false;
-      // A Set visits what is added during the loop, so connections take turns.
       for (const connection of this.queued) {
         const hasStarted = connection.startNextBuild();
         if (hasStarted || !connection.hasQueuedBuilds) this.queued.delete(connection);
-        if (hasStarted) this.queued.add(connection);
+        if (!hasStarted) continue;
+        // The connection goes to the back, so that connections take turns.
+        this.queued.add(connection);
+        return this.reportRelease();
       }
     });
   }
@@ -219,6 +239,10 @@ export class ConnectionMemory implements AnswerRoom {
     this.transport = transport;
   }
 
+  get callCount(): number {
+    return this.calls.length;
+  }
+
   get hasRoomForCall(): boolean {
     const { length } = this.calls;
     return length < OWN_CALLS || 2 * length + this.budget.openCalls < OPEN_CALLS_MAX;
@@ -226,6 +250,10 @@ export class ConnectionMemory implements AnswerRoom {
 
   get hasQueuedBuilds(): boolean {
     return this.builds.size > 0;
+  }
+
+  get pausedStreamCount(): number {
+    return this.builds.values().reduce((sum, { resumes }) => sum + Number(resumes), 0);
   }
 
   openCall(): CallMemory {
@@ -241,6 +269,9 @@ export class ConnectionMemory implements AnswerRoom {
       this.calls[call.place] = last;
       last.place = call.place;
     }
+  }
+
+  cancelBuilds(call: CallMemory): void {
     if (this.builds.size === 0) return;
     for (const build of this.builds) {
       if (build.call !== call) continue;
@@ -299,7 +330,11 @@ export class ConnectionMemory implements AnswerRoom {
   queueBuild(build: Build): void {
     this.builds.add(build);
     this.startNextBuild();
-    if (this.hasQueuedBuilds) this.budget.enqueue(this);
+    if (!this.hasQueuedBuilds) return;
+    this.budget.enqueue(this);
+    const isTooMany =
+      build.resumes && this.pausedStreamCount + this.budget.pausedStreamCount > PAUSED_STREAMS_MAX;
+    if (isTooMany && this.builds.delete(build)) build.reject(TOO_MANY_STREAMS);
   }
 
   startNextBuild(): boolean {
@@ -362,6 +397,7 @@ export class CallMemory {
   private heldBytes = 0;
   private pendingBytes = 0;
   private isClosed = false;
+  #isRunning = false;
 
   constructor(connection: ConnectionMemory, place: number) {
     this.connection = connection;
@@ -383,15 +419,32 @@ export class CallMemory {
     this.connection.add(sizeBytes, sizeBytes);
   }
 
+  /**
+   * Keeps the call among the open ones until `endWork`, even if its caller goes. Some waits are shared, and end only at
+   * their time limit. A caller with short deadlines could otherwise leave any number of calls in them.
+   */
+  beginWork(): void {
+    this.#isRunning = !this.isClosed;
+  }
+
   /** The call is answered. What it still holds is freed when the caller has read the answer. */
   endWork(): void {
+    if (this.#isRunning && this.isClosed) this.connection.closeCall(this);
+    this.#isRunning = false;
     if (this.isClosed) return;
     this.connection.add(0, this.heldBytes - this.pendingBytes);
     this.pendingBytes = this.heldBytes;
   }
 
-  /** Builds an answer of unknown size as soon as there is room. @throws CANCELLED if the call closes first */
-  build<Answer>(make: () => Answer | Promise<Answer>, sizeBytes = BUILD_BYTES): Promise<Answer> {
+  /**
+   * Builds an answer of unknown size as soon as there is room.
+   * @throws CANCELLED if the call closes first; RESOURCE_EXHAUSTED only if it `resumes` a stream
+   */
+  build<Answer>(
+    make: () => Answer | Promise<Answer>,
+    sizeBytes = BUILD_BYTES,
+    resumes = false,
+  ): Promise<Answer> {
     return new Promise((resolve, reject) => {
       const start = async (end: () => void) => {
         try {
@@ -402,7 +455,7 @@ export class CallMemory {
         end();
       };
       if (this.isClosed) reject(callerCancelled());
-      else this.connection.queueBuild({ call: this, sizeBytes, start, reject });
+      else this.connection.queueBuild({ call: this, sizeBytes, resumes, start, reject });
     });
   }
 
@@ -410,7 +463,8 @@ export class CallMemory {
     if (this.isClosed) return;
     this.isClosed = true;
     this.connection.add(-this.heldBytes, -this.pendingBytes);
-    this.connection.closeCall(this);
+    this.connection.cancelBuilds(this);
+    if (!this.#isRunning) this.connection.closeCall(this);
   }
 }
 
@@ -435,5 +489,11 @@ export const NO_ROOM = new RingfoldError(
 export const TOO_MANY_CALLS = new RingfoldError(
   'RESOURCE_EXHAUSTED',
   `this connection has used its share of the ${OPEN_CALLS_MAX} calls that the node keeps open; end some, and try again`,
+  { retryAfterMs: RETRY_MS },
+);
+
+const TOO_MANY_STREAMS = new RingfoldError(
+  'RESOURCE_EXHAUSTED',
+  'too many long streams wait for memory; read fewer at a time, and resume this one after its last message',
   { retryAfterMs: RETRY_MS },
 );

@@ -17,6 +17,7 @@ export class StreamPace {
   /** The memory to reserve for the next message. With 0, the stream reads on without waiting for memory. */
   private expectedBytes: number;
   private heldBytes = 0;
+  #hasBegun = false;
   readonly #clock: Clock;
 
   constructor(memory: CallMemory, clock: Clock, isBulk: boolean) {
@@ -25,9 +26,11 @@ export class StreamPace {
     this.expectedBytes = isBulk ? FIRST_MESSAGE_BYTES : 0;
   }
 
+  /** @throws as `hold` */
   next<Item>(iterator: AsyncIterator<Item>): Promise<IteratorResult<Item>> {
     const { expectedBytes } = this;
-    return expectedBytes === 0 ? iterator.next() : this.memory.build(() => iterator.next(), expectedBytes);
+    if (expectedBytes === 0) return iterator.next();
+    return this.memory.build(() => iterator.next(), expectedBytes, this.#hasBegun);
   }
 
   /**
@@ -39,6 +42,7 @@ export class StreamPace {
     // A message that has waited for room is checked against the larger budget for small messages, since it may be
     // larger than expected.
     if (!this.memory.connection.hasRoom(this.expectedBytes === 0 ? messageBytes : SMALL_BYTES)) throw NO_ROOM;
+    this.#hasBegun = true;
     this.heldBytes = COPIES * messageBytes;
     this.expectedBytes = this.heldBytes < BULK_BYTES_MIN ? 0 : this.heldBytes;
     this.memory.addPending(this.heldBytes);

@@ -1,10 +1,11 @@
-import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
+import type { IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { TLSSocket } from 'node:tls';
 import { type ServiceDefinition, status } from '@grpc/grpc-js';
 import { Cancellation } from '../../lib/async/cancellation.js';
 import type { StreamListener } from '../../lib/network/grpc-http2-server.js';
 import type { ConnectionEnds } from '../../lib/network/local-connection.js';
-import { type CallMemory, type ConnectionMemory, SMALL_BYTES } from '../memory-budget.js';
+import { errorToStatus } from '../error-mapping.js';
+import { type CallMemory, type ConnectionMemory, SMALL_BYTES, TOO_MANY_CALLS } from '../memory-budget.js';
 import type { AuthContext, CallMetadata, ConnectedCall } from './call-context.js';
 import { CHUNK_OVERHEAD_BYTES, type Meter, PREFIX_BYTES } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
@@ -186,14 +187,9 @@ export class DirectCall implements UnaryCall<unknown>, CallMetadata, ConnectedCa
     this.#end();
   }
 
-  #fail({ code, details, metadata }: Failure): void {
+  #fail(failure: Failure): void {
     if (this.#isOver) return;
-    const trailers = {
-      'grpc-status': code,
-      'grpc-message': encodeURI(details),
-      ...metadata?.toHttp2Headers(),
-    };
-    this.#stream.respond({ ...HEADERS, ...trailers }, WITHOUT_BODY);
+    this.#stream.respond(headersOf(failure), WITHOUT_BODY);
     this.#end();
   }
 
@@ -208,6 +204,23 @@ export class DirectCall implements UnaryCall<unknown>, CallMetadata, ConnectedCa
     this.memory.close();
     this.#end();
   }
+}
+
+const TOO_MANY_HEADERS = headersOf(errorToStatus(TOO_MANY_CALLS));
+
+/** A flood is refused by the thousand, and a refusal through grpc-js costs more than a lookup. */
+export function refuseAsTooMany(stream: ServerHttp2Stream): void {
+  stream.on('error', ignore);
+  if (!stream.closed) stream.respond(TOO_MANY_HEADERS, WITHOUT_BODY);
+}
+
+function headersOf({ code, details, metadata }: Failure): OutgoingHttpHeaders {
+  return {
+    ...HEADERS,
+    'grpc-status': code,
+    'grpc-message': encodeURI(details),
+    ...metadata?.toHttp2Headers(),
+  };
 }
 
 /** Whether the chunk is exactly one small message, without compression. */

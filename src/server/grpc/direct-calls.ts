@@ -5,8 +5,8 @@
  *
  * A small request for a stream of answers also comes here, but only to wait for its start. Then grpc-js serves it.
  *
- * This path refuses nothing by itself. It leaves every unusual request to grpc-js, which also keeps the connections. A
- * handler runs only when its request has ended, because a second message must fail the call before it has an effect.
+ * This path refuses only a call too many. It leaves every unusual request to grpc-js, which also keeps the connections.
+ * A handler runs only when its request has ended, because a second message must fail the call before it has an effect.
  *
  * This file replaces a listener that grpc-js does not document. If the node does not recognise that listener, it logs a
  * warning and leaves all calls to grpc-js. A test compares the answers of both paths: a direct one only lacks the
@@ -20,7 +20,7 @@ import { interceptStreams, type StreamListener } from '../../lib/network/grpc-ht
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { MeterOptions } from './call-meter.js';
-import { DirectCall, type DirectConnection, type DirectMethod } from './direct-call.js';
+import { DirectCall, type DirectConnection, type DirectMethod, refuseAsTooMany } from './direct-call.js';
 
 export interface DirectCallOptions extends Pick<MeterOptions, 'memoryOf'> {
   /** This field and the next are what the grpc-js server was given. */
@@ -91,7 +91,11 @@ class DirectCalls {
     const connection = stream.session && this.#connectionOf(stream.session);
     if (connection === undefined) return false;
     const headerBytes = sizeBytesOf(headers);
-    if (!connection.memory.hasRoomForCall || !connection.memory.hasRoom(headerBytes)) return false;
+    if (!connection.memory.hasRoom(headerBytes)) return false;
+    if (!connection.memory.hasRoomForCall) {
+      refuseAsTooMany(stream);
+      return true;
+    }
     const call = new DirectCall(stream, headers, method, connection, timeoutMs);
     call.memory.addPending(headerBytes);
     // Most calls end in this turn, and so never pay for a timer.

@@ -8,6 +8,7 @@ import {
 } from '@grpc/grpc-js';
 import { type Gate, OPEN_GATE } from '../../core/access/authentication-gate.js';
 import { RingfoldError } from '../../core/errors.js';
+import { onHttp2Server } from '../../lib/network/grpc-http2-server.js';
 import { formatHostPort } from '../../lib/network/host-port.js';
 import type { TlsSource } from '../../lib/network/tls-watcher.js';
 import { renewedFrom } from '../../lib/network/tls-watcher.js';
@@ -26,6 +27,7 @@ import { answerDirectly } from './direct-calls.js';
 import { withEncodedRequests } from './encoded-request.js';
 import { HealthService } from './health-service.js';
 import { addReflection } from './reflection.js';
+import { SocketPace } from './socket-pace.js';
 
 /**
  * A closing server that has answered all calls closes each connection that is silent for this long. This exceeds a
@@ -96,6 +98,7 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
   server.addService(service, handlers);
   answerDirectly(server, { service, handlers, memoryOf, clock, logger });
   tolerateCancelledCalls(server);
+  onHttp2Server(server, (http2Server) => new SocketPace(http2Server, memoryOf, clock));
   const health = new HealthService(server, plane.serviceName, clock, options.isReady ?? (() => true));
   addReflection(server, plane.serviceName);
   const injector = server.createConnectionInjector(credentials);

@@ -109,7 +109,9 @@ class StreamAnswer<Request, Response> {
   private fail(thrown: unknown): void {
     this.#monitored?.end(thrown);
     if (this.isOver) return;
-    this.call.emit('error', errorToStatus(failureOf(thrown, this.environment.logger)));
+    const failure = failureOf(thrown, this.environment.logger);
+    // A connection takes all its streams with it at once, and encoding a status costs more than the rest of their end.
+    if (!meterOf(this.call).memory.connection.isClosed) this.call.emit('error', errorToStatus(failure));
     this.finish();
   }
 

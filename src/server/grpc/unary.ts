@@ -80,6 +80,7 @@ export function unary<Request>(
     const trace = new RequestTrace(clock, requestIdOf(call));
     const forget = openCalls.add();
     const { memory } = meterOf(call);
+    memory.beginWork();
     try {
       const principal = isExempt === undefined ? admit(call, gate) : admitUnlessExempt(call, gate, isExempt);
       watched = watchCall(call, principal, clock, memory.connection);

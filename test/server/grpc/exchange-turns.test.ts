@@ -1,8 +1,10 @@
 import { EventEmitter } from 'node:events';
+import { status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
 import type { ExchangeAnswer, ExchangeCall } from '../../../src/api/exchange.js';
 import { EXCHANGE_CALLS_MAX } from '../../../src/codec/exchange-frame.js';
 import type { CallContext, CustomerStore, GetRequest, GetResult } from '../../../src/core/customer-store.js';
+import { RingfoldError } from '../../../src/core/errors.js';
 import { serveExchange } from '../../support/served-exchange.js';
 import { aGet } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
@@ -120,6 +122,18 @@ describe('many calls in one message', () => {
     await new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
     expect(begun).toBe(before);
     expect(begun).toBeLessThan(100);
+  });
+
+  it.each([
+    [[], status.INVALID_ARGUMENT],
+    [[1], status.UNAVAILABLE],
+  ])('do not count as refused if %j run when a bad message ends the stream', (ids, code) => {
+    const stream = open(() => new Promise(() => undefined));
+    const errors: unknown[] = [];
+    stream.on('error', (error) => errors.push(error));
+    stream.ask(ids);
+    stream.emit('data', new RingfoldError('INVALID_ARGUMENT', 'the request cannot be decoded'));
+    expect(errors).toMatchObject([{ code }]);
   });
 
   it('wait up to a bound; those beyond are refused at once', async () => {

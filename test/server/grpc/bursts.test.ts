@@ -1,0 +1,192 @@
+/** Calls that come or go by the hundred, on real connections. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { type ClientHttp2Session, connect, type ServerHttp2Stream } from 'node:http2';
+import { connect as dial } from 'node:net';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../../src/adapters/system-clock.js';
+import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.js';
+import type { CallContext, GetRequest } from '../../../src/core/customer-store.js';
+import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
+import { MemoryBudget, PAUSED_STREAMS_MAX } from '../../../src/server/memory-budget.js';
+import { paced } from '../../../src/server/stream-pace.js';
+import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
+import { countingScheduler } from '../../support/counting-scheduler.js';
+import { dispatcherOf } from '../../support/fake-dispatcher.js';
+import { silentLogger } from '../../support/open-node.js';
+import { PerTurn } from '../../support/per-turn.js';
+import { aGet } from '../../support/store-requests.js';
+import { waitUntil } from '../../support/wait-until.js';
+import { framed, rawConnection } from '../hoarders.js';
+
+const { get } = CUSTOMER_STORE_SERVICE;
+const NOT_FOUND = { status: 'not_found', sessionToken: '' };
+const times = <Item>(count: number, make: () => Item) => Array.from({ length: count }, make);
+
+async function serve(handler: (request: GetRequest, context: CallContext) => unknown, options = {}) {
+  const server = await startGrpcServer({
+    dispatcher: dispatcherOf({ get: handler }),
+    listen: '127.0.0.1:0',
+    clock: systemClock,
+    logger: silentLogger,
+    ...options,
+  });
+  onTestFinished(() => server.close(0));
+  return server;
+}
+
+/** Resolves when the call has ended. */
+function ask(session: ClientHttp2Session, id = 'ada'): Promise<unknown> {
+  const stream = session.request({
+    ':method': 'POST',
+    ':path': get.path,
+    'content-type': 'application/grpc',
+  });
+  stream.on('error', () => undefined).resume();
+  stream.end(framed(get.requestSerialize(aGet(id))));
+  return new Promise((resolve) => stream.once('close', resolve));
+}
+
+/** Reports each stream as the server parses it. */
+function onStream(listener: (stream: ServerHttp2Stream) => void): void {
+  const report = (message: unknown) => listener((message as { stream: ServerHttp2Stream }).stream);
+  subscribe('http2.server.stream.start', report);
+  onTestFinished(() => void unsubscribe('http2.server.stream.start', report));
+}
+
+describe.each([
+  ['http', {}],
+  ['https', { tls: fixedTls(CERTIFICATES.node) }],
+])('over %s', (scheme, options) => {
+  async function open(port: number): Promise<ClientHttp2Session> {
+    const session = connect(`${scheme}://127.0.0.1:${port}`, { ca: CERTIFICATES.authority });
+    onTestFinished(() => session.destroy());
+    await ask(session.on('error', () => undefined));
+    return session;
+  }
+
+  it('a burst on many connections is read over several turns, and every call is answered', async () => {
+    let answeredCount = 0;
+    const { port } = await serve(() => ++answeredCount && NOT_FOUND, options);
+    const sessions = await Promise.all(times(12, () => open(port)));
+    const parsed = new PerTurn();
+    onStream(parsed.count);
+    await Promise.all(sessions.flatMap((session) => times(100, () => ask(session))));
+    expect(answeredCount).toBe(12 + 1200);
+    expect(parsed.most).toBeLessThanOrEqual(400);
+  });
+
+  it('a quiet connection is served during a flood', async () => {
+    const { port } = await serve(() => NOT_FOUND, options);
+    const [quiet, ...busy] = await Promise.all(times(5, () => open(port)));
+    const parsed = new PerTurn();
+    onStream(parsed.count);
+    let isFlooding = true;
+    const flood = async (session: ClientHttp2Session) => {
+      while (isFlooding && parsed.total < 20_000) await ask(session);
+    };
+    const floods = busy.flatMap((session) => times(300, () => flood(session)));
+    await waitUntil(() => parsed.total >= 1200, 'each connection has sent a burst');
+    const before = parsed.total;
+    await ask(quiet!);
+    isFlooding = false;
+    expect(parsed.total - before).toBeLessThan(2400);
+    await Promise.all(floods);
+  });
+});
+
+it('the calls of a closed connection end over several turns', async () => {
+  const ended = new PerTurn();
+  let startedCount = 0;
+  const wait = (_: GetRequest, { cancellation }: CallContext) =>
+    new Promise((resolve) => {
+      startedCount++;
+      cancellation!.addEventListener('abort', () => {
+        ended.count();
+        resolve(NOT_FOUND);
+      });
+    });
+  const { port } = await serve(wait, { clock: { ...systemClock, scheduler: countingScheduler(4) } });
+  const socket = dial(port, '127.0.0.1');
+  const session = connect(`http://127.0.0.1:${port}`, { createConnection: () => socket });
+  session.on('error', () => undefined);
+  times(100, () => ask(session));
+  await waitUntil(() => startedCount === 100, 'all calls have started');
+  socket.destroy();
+  await waitUntil(() => ended.total === 100, 'all calls have ended');
+  expect(ended.most).toBeLessThan(50);
+});
+
+it('a cancelled call counts as open until its handler returns', async () => {
+  const budget = new MemoryBudget(systemClock, silentLogger);
+  const stuck = Promise.withResolvers<unknown>();
+  let startedCount = 0;
+  const { address } = await serve(() => ++startedCount && stuck.promise, { budget });
+  const connection = rawConnection(address);
+  const call = () => connection.call('Get', get.requestSerialize(aGet('ada')));
+  let outcomes: string[] = [];
+  for (let wave = 0; wave < 100 && outcomes.length === 0; wave++) {
+    const wantedCount = startedCount + 500;
+    const calls = times(500, call);
+    const refusals: string[] = [];
+    for (const { start } of calls) void start.then((outcome) => refusals.push(outcome));
+    await waitUntil(() => startedCount + refusals.length === wantedCount, 'each call waits or is refused');
+    outcomes = [...new Set(refusals)];
+    for (const { stream } of calls) stream.close(8);
+    await Promise.all(calls.map(({ start }) => start));
+  }
+  expect(outcomes).toEqual(['RESOURCE_EXHAUSTED']);
+  stuck.resolve(NOT_FOUND);
+  await waitUntil(() => budget.openCalls === 0, 'the calls have ended');
+  expect(await call().finish()).toBe('OK');
+});
+
+it('answers that waited for memory are built over several turns', async () => {
+  const budget = new MemoryBudget({ ...systemClock, scheduler: countingScheduler(1) }, silentLogger);
+  const open = () => budget.connect({ movedBytes: () => 0, close: () => undefined });
+  const [hoarder, waiter] = [open(), open()];
+  hoarder.openCall().addWorking(90 * 2 ** 20);
+  const built = new PerTurn();
+  const builds = times(30, () => waiter.openCall().build(built.count));
+  expect(built.total).toBe(0);
+  hoarder.close();
+  await Promise.all(builds);
+  waiter.close();
+  expect(built.most).toBeLessThan(10);
+});
+
+it('only so many streams wait for memory between two large messages', async () => {
+  const budget = new MemoryBudget(systemClock, silentLogger);
+  const open = () => budget.connect({ movedBytes: () => 0, close: () => undefined });
+  const [hoarder, greedy, other] = [open(), open(), open()];
+  const page = Buffer.alloc(100_000);
+  async function* pages() {
+    yield page;
+    yield 'last';
+  }
+  const begin = async (connection = greedy) => {
+    const stream = paced(pages(), connection.openCall(), systemClock)[Symbol.asyncIterator]();
+    await stream.next();
+    return stream;
+  };
+  const share = Math.floor(PAUSED_STREAMS_MAX / 2);
+  const outcomes: Promise<unknown>[] = [];
+  const hoard = hoarder.openCall();
+  // A negative charge lets any number of streams send their first message.
+  hoard.addWorking(-(2 ** 40));
+  const streams = [];
+  for (let count = 0; count <= share; count++) streams.push(await begin());
+  streams.push(await begin(other));
+  hoard.addWorking(2 ** 40 + 90 * 2 ** 20);
+  for (const stream of streams)
+    outcomes.push(
+      stream.next().then(
+        ({ value }) => value,
+        ({ code }) => code,
+      ),
+    );
+  await outcomes[share];
+  hoarder.close();
+  expect(await Promise.all(outcomes)).toEqual([...times(share, () => 'last'), 'RESOURCE_EXHAUSTED', 'last']);
+  greedy.close();
+  other.close();
+});
