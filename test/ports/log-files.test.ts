@@ -1,5 +1,5 @@
-import { open } from 'node:fs/promises';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { createHook } from 'node:async_hooks';
+import { expect, test } from 'vitest';
 import { SegmentFiles } from '../../src/adapters/data-directory/segment-files.js';
 import { MemoryLogFiles } from '../../src/adapters/memory/memory-log-files.js';
 import { CrashLogDisk } from '../support/crash-log-disk.js';
@@ -24,20 +24,13 @@ test('SegmentFiles leaves a small write to another thread if it must not block',
 });
 
 test('SegmentFiles grows a file in few turns of the event loop, since commits wait for that', async () => {
-  const directory = await temporaryDirectory();
-  const files = new SegmentFiles(directory);
-  await using handle = await open(directory);
-  const prototype = Object.getPrototypeOf(handle);
-  const { write } = prototype;
-  const writes = new PerTurn();
-  const spy = vi.spyOn(prototype, 'write').mockImplementation(function (this: unknown, ...values) {
-    writes.count();
-    return write.apply(this, values);
-  });
-  onTestFinished(() => spy.mockRestore());
-  await files.write(0, 4 * 2 ** 20, Buffer.of(7));
+  const files = new SegmentFiles(await temporaryDirectory());
+  const requests = new PerTurn();
+  const hook = createHook({ init: (_, type) => type === 'FSREQPROMISE' && requests.count() }).enable();
+  await files.write(0, 4 * 2 ** 20, Buffer.of(7)).finally(() => hook.disable());
   const bytes = await files.read(0);
   await files.close();
   expect(bytes.findIndex((byte) => byte !== 0)).toBe(4 * 2 ** 20);
-  expect(writes.counts.length).toBeLessThan(10);
+  expect(requests.total).toBeGreaterThan(256);
+  expect(requests.counts.length).toBeLessThan(30);
 });
