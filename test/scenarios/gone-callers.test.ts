@@ -2,10 +2,11 @@
 import { describe, expect, test } from 'vitest';
 import type { CallContext } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
+import { createModel, defineAggregate, enrich, z } from '../../src/core/model/index.js';
 import { builtInModel } from '../../src/core/shop/built-in-model.js';
 import { utf8Text } from '../../src/lib/binary/bytes.js';
 import { anyCall } from '../support/open-node.js';
-import { aGet, anAppend, anOrder, eventsOf } from '../support/store-requests.js';
+import { aGet, anAppend, anEvent, anOrder, eventsOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
 import { findByEmail, MODEL_WITH_EMAIL_INDEX, placeOrders, register } from './support/customers.js';
 import { nodesByRole } from './support/steps.js';
@@ -36,6 +37,27 @@ describe.each(['CANCELLED', 'DEADLINE_EXCEEDED'])('with %s', (code) => {
     await cluster.run(placeOrders(leader, 'ada', 'tea'));
     return { cluster, leader, store: leader.node.store, stall: leader.disk.holdWrites() };
   }
+
+  test('a write with stages leaves the read barrier', async () => {
+    const notes = defineAggregate({
+      type: 'notes',
+      stateVersion: 1,
+      initial: 0,
+      events: { noted: { schema: z.strictObject({}), fold: (count) => count + 1 } },
+    });
+    const stage = enrich({ name: 'nothing', of: notes, add: async () => undefined });
+    const cluster = new Cluster({ model: createModel([notes], [], [stage]) });
+    await cluster.start('a', 'b', 'c');
+    const [leader] = await nodesByRole(cluster);
+    const note = (context: CallContext) =>
+      leader.node.store.append(anAppend('ada', [anEvent('noted', {})], { aggregateType: 'notes' }), context);
+    const stall = leader.disk.holdWrites();
+    const first = note(anyCall);
+    await cluster.pass(40);
+    await expectToLeave(cluster, leader, note);
+    stall.end();
+    await cluster.run(first);
+  });
 
   test('a write leaves the mailbox to a caller who is still there', async () => {
     const cluster = new Cluster({

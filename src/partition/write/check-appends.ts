@@ -47,7 +47,7 @@ export async function checkAppends(
   { customerId, aggregateType, appends }: CheckAppendsRequest,
 ): Promise<CheckAppendsResult> {
   const { writes, hash, context } = parts;
-  await writes.catchUp(hash);
+  await writes.catchUp(hash, context);
   const slice = new TimeSlice(parts.clock, 'CheckAppends', context);
   const unstaged = await slice.map(appends, (append) => prepare(parts, append).catch(preparedFrom));
   const prepared = await afterStages(parts, unstaged);

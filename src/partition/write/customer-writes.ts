@@ -193,9 +193,9 @@ export class CustomerWrites {
    * Resolves when this copy's rows include every write that was acknowledged before the call.
    * @throws NOT_OWNER unless this replica leads
    */
-  async catchUp(hash: number): Promise<void> {
+  async catchUp(hash: number, context: CallContext): Promise<void> {
     this.checkHere(hash);
-    await this.copy.log.readBarrier();
+    await this.copy.log.readBarrier(undefined, context);
   }
 
   /** The first answer, if the request is a retry. Call it after `catchUp`. @throws APPEND_ID_REUSED, CUSTOMER_REMOVED */
@@ -223,8 +223,13 @@ export class CustomerWrites {
   }
 
   /** @throws REVISION_CONFLICT */
-  async checkExpected(customerId: string, streams: readonly StreamEvents[], hash: number): Promise<void> {
-    await this.catchUp(hash);
+  async checkExpected(
+    customerId: string,
+    streams: readonly StreamEvents[],
+    hash: number,
+    context: CallContext,
+  ): Promise<void> {
+    await this.catchUp(hash, context);
     this.checkHere(hash);
     const customer = await this.latestCustomer(customerAddress('', customerId, hash));
     for (const { aggregateType, expected } of streams) {
@@ -403,8 +408,12 @@ export class CustomerWrites {
    * refusal.
    * @throws REQUEST_TOO_LARGE
    */
-  private async refuseWithoutRoom({ request, hash }: WriteCall<WriteRequest, WriteResult>): Promise<void> {
-    await this.copy.log.readBarrier();
+  private async refuseWithoutRoom({
+    request,
+    hash,
+    context,
+  }: WriteCall<WriteRequest, WriteResult>): Promise<void> {
+    await this.copy.log.readBarrier(undefined, context);
     const latest = await this.latestCustomer(customerAddress('', request.customerId, hash));
     if (!hasValueRoom(latest, request.values)) throw tooManyValues(request.customerId);
   }

@@ -191,7 +191,7 @@ export class Intake {
       );
     await turn.afterDuplicates();
     // Only the owner gets past this, so no stage runs on a node that forwards the request.
-    await at((writes, hash) => writes.catchUp(hash));
+    await at((writes, hash) => writes.catchUp(hash, context));
     const incoming = new IncomingWrite(this.options.model, request);
     const first = await at(async (writes, hash) => writes.recall(incoming, hash));
     if (first !== undefined) return first;
@@ -202,7 +202,7 @@ export class Intake {
     if (emptied.length > 0) {
       // The log will not see these streams, so they are checked here, while no other request of the customer runs.
       await turn.alone();
-      await at((writes, hash) => writes.checkExpected(request.customerId, emptied, hash));
+      await at((writes, hash) => writes.checkExpected(request.customerId, emptied, hash, context));
     }
     return await turn.propose(() =>
       at((writes, hash) => writes.writeStaged(incoming, passed, hash, context)),
