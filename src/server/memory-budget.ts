@@ -66,8 +66,8 @@ const OWN_CALLS = 4;
 /**
  * The store keeps a stream's last message until it makes the next one. Charging for it would let waiting streams fill
  * the budget that they wait for.
- * @limit node Streams that wait for memory between two large messages, per GiB of heap limit. `RESOURCE_EXHAUSTED`;
- * resume after the last message. One connection gets half of them.
+ * @limit node Long reads and subscriptions that wait for memory to send their next batch, per GiB of heap limit.
+ * `RESOURCE_EXHAUSTED`, and the clients resume them. One connection gets half, and a smaller heap gets fewer.
  */
 const PAUSED_STREAMS_PER_GIB = 256;
 export const PAUSED_STREAMS_MAX = Math.ceil(PAUSED_STREAMS_PER_GIB * HEAP_GIB);
@@ -93,6 +93,8 @@ class Usage {
   reservedBytes = 0;
   /** Large answers that the store has made in this turn of the event loop. By the next one they are held, or dropped. */
   builtBytes = 0;
+  /** The queued builds that resume a stream. */
+  pausedStreamCount = 0;
 }
 
 interface Build {
@@ -120,10 +122,6 @@ export class MemoryBudget {
   constructor(clock: Clock, logger: Logger) {
     this.clock = clock;
     this.logger = logger;
-  }
-
-  get pausedStreamCount(): number {
-    return this.queued.values().reduce((sum, connection) => sum + connection.pausedStreamCount, 0);
   }
 
   connect(transport: Transport): ConnectionMemory {
@@ -252,10 +250,6 @@ export class ConnectionMemory implements AnswerRoom {
     return this.builds.size > 0;
   }
 
-  get pausedStreamCount(): number {
-    return this.builds.values().reduce((sum, { resumes }) => sum + Number(resumes), 0);
-  }
-
   openCall(): CallMemory {
     const call = new CallMemory(this, this.calls.length);
     if (this.calls.push(call) > OWN_CALLS) this.budget.openCalls++;
@@ -275,15 +269,17 @@ export class ConnectionMemory implements AnswerRoom {
     if (this.builds.size === 0) return;
     for (const build of this.builds) {
       if (build.call !== call) continue;
-      this.builds.delete(build);
+      this.#dequeue(build);
       build.reject(CANCELLED);
     }
   }
 
   close(): void {
     this.isClosed = true;
-    for (const build of this.builds) build.reject(CANCELLED);
-    this.builds.clear();
+    for (const build of this.builds) {
+      this.#dequeue(build);
+      build.reject(CANCELLED);
+    }
     for (const call of [...this.calls]) call.close();
     this.expireReservations();
     this.budget.disconnect(this);
@@ -328,20 +324,23 @@ export class ConnectionMemory implements AnswerRoom {
   }
 
   queueBuild(build: Build): void {
+    const { own, all } = this;
     this.builds.add(build);
+    own.pausedStreamCount += Number(build.resumes);
+    all.pausedStreamCount += Number(build.resumes);
     this.startNextBuild();
-    if (!this.hasQueuedBuilds) return;
-    this.budget.enqueue(this);
-    const isTooMany =
-      build.resumes && this.pausedStreamCount + this.budget.pausedStreamCount > PAUSED_STREAMS_MAX;
-    if (isTooMany && this.builds.delete(build)) build.reject(TOO_MANY_STREAMS);
+    if (this.hasQueuedBuilds) this.budget.enqueue(this);
+    const isTooMany = build.resumes && own.pausedStreamCount + all.pausedStreamCount > PAUSED_STREAMS_MAX;
+    if (!isTooMany || !this.builds.has(build)) return;
+    this.#dequeue(build);
+    build.reject(TOO_MANY_STREAMS);
   }
 
   startNextBuild(): boolean {
     const { reservationRound } = this;
     const build = this.nextBuild();
     if (build === undefined) return false;
-    this.builds.delete(build);
+    this.#dequeue(build);
     this.reserve(build.sizeBytes);
     build.start(() => {
       if (this.reservationRound === reservationRound) this.reserve(-build.sizeBytes);
@@ -368,6 +367,12 @@ export class ConnectionMemory implements AnswerRoom {
     this.measured = { movedBytes, pendingBytes };
     const keptBytes = Math.min(before.pendingBytes, pendingBytes);
     return (movedBytes - before.movedBytes) * STALLED_MS < keptBytes * REVIEW_INTERVAL_MS ? keptBytes : 0;
+  }
+
+  #dequeue(build: Build): void {
+    this.builds.delete(build);
+    this.own.pausedStreamCount -= Number(build.resumes);
+    this.all.pausedStreamCount -= Number(build.resumes);
   }
 
   /** Returns the oldest build that has room. */

@@ -18,9 +18,12 @@ export class StreamPace {
   private expectedBytes: number;
   private heldBytes = 0;
   #hasBegun = false;
+  readonly #canResume: boolean;
   readonly #clock: Clock;
 
-  constructor(memory: CallMemory, clock: Clock, isBulk: boolean) {
+  /** @param canResume whether the caller can go on after a refusal. If not, the stream always waits for memory. */
+  constructor(memory: CallMemory, clock: Clock, isBulk: boolean, canResume = true) {
+    this.#canResume = canResume;
     this.#clock = clock;
     this.memory = memory;
     this.expectedBytes = isBulk ? FIRST_MESSAGE_BYTES : 0;
@@ -30,7 +33,7 @@ export class StreamPace {
   next<Item>(iterator: AsyncIterator<Item>): Promise<IteratorResult<Item>> {
     const { expectedBytes } = this;
     if (expectedBytes === 0) return iterator.next();
-    return this.memory.build(() => iterator.next(), expectedBytes, this.#hasBegun);
+    return this.memory.build(() => iterator.next(), expectedBytes, this.#hasBegun && this.#canResume);
   }
 
   /**

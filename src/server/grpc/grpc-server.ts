@@ -111,9 +111,10 @@ export async function startControlServer(options: ControlServerOptions): Promise
 
 function bind(call: AnyCall, handler: Handler, environment: CallEnvironment, port: PortName) {
   const monitor = monitorOf(environment.monitoring, port, call);
-  return call.responseStream
-    ? serverStream(environment, call, monitor, handler as Handler<unknown, AsyncIterable<unknown>>)
-    : unary(environment, call, monitor, handler);
+  if (!call.responseStream) return unary(environment, call, monitor, handler);
+  // A backup or a snapshot that breaks off has to begin again.
+  const method = { ...call, canResume: port !== 'control' };
+  return serverStream(environment, method, monitor, handler as Handler<unknown, AsyncIterable<unknown>>);
 }
 
 /** Sends each client the nodes' addresses on its own side of the published ports. */

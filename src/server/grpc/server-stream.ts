@@ -13,7 +13,7 @@ import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
 
 type Call<Request, Response> = ServerWritableStream<EncodedRequest<Request>, Response>;
-type Method = Pick<AnyCall, 'kind' | 'isEndless'>;
+type Method = Pick<AnyCall, 'kind' | 'isEndless'> & { canResume: boolean };
 
 /** A grpc-js handler that sends what `open` yields, no faster than the caller takes it. */
 export function serverStream<Request, Response>(
@@ -47,7 +47,7 @@ class StreamAnswer<Request, Response> {
   }
 
   /** Never rejects. */
-  async run({ kind, isEndless }: Method, monitor: CallMonitor | undefined): Promise<void> {
+  async run({ kind, isEndless, canResume }: Method, monitor: CallMonitor | undefined): Promise<void> {
     const trace = new RequestTrace(this.environment.clock, requestIdOf(this.call));
     let watched: WatchedCall | undefined;
     try {
@@ -70,7 +70,8 @@ class StreamAnswer<Request, Response> {
       // A stream keeps its request until the caller ends it.
       memory.addPending(requestBytes);
       this.iterator = this.open(request, context)[Symbol.asyncIterator]();
-      await this.sendAll(this.iterator, new StreamPace(memory, this.environment.clock, kind !== 'stream'));
+      const pace = new StreamPace(memory, this.environment.clock, kind !== 'stream', canResume);
+      await this.sendAll(this.iterator, pace);
       if (!this.isOver) this.call.end();
       this.#monitored.end();
     } catch (thrown) {

@@ -7,8 +7,12 @@ import { systemClock } from '../../../src/adapters/system-clock.js';
 import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.js';
 import type { CallContext, GetRequest } from '../../../src/core/customer-store.js';
 import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
-import { MemoryBudget, PAUSED_STREAMS_MAX } from '../../../src/server/memory-budget.js';
-import { paced } from '../../../src/server/stream-pace.js';
+import {
+  type ConnectionMemory,
+  MemoryBudget,
+  PAUSED_STREAMS_MAX,
+} from '../../../src/server/memory-budget.js';
+import { StreamPace } from '../../../src/server/stream-pace.js';
 import { CERTIFICATES, fixedTls } from '../../support/certificates.js';
 import { countingScheduler } from '../../support/counting-scheduler.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
@@ -154,39 +158,37 @@ it('answers that waited for memory are built over several turns', async () => {
   expect(built.most).toBeLessThan(10);
 });
 
-it('only so many streams wait for memory between two large messages', async () => {
+it('only so many streams wait for memory between two large messages, but a backup always does', async () => {
   const budget = new MemoryBudget(systemClock, silentLogger);
   const open = () => budget.connect({ movedBytes: () => 0, close: () => undefined });
   const [hoarder, greedy, other] = [open(), open(), open()];
   const page = Buffer.alloc(100_000);
-  async function* pages() {
-    yield page;
-    yield 'last';
-  }
-  const begin = async (connection = greedy) => {
-    const stream = paced(pages(), connection.openCall(), systemClock)[Symbol.asyncIterator]();
-    await stream.next();
-    return stream;
+  const afterPage = (connection: ConnectionMemory, canResume = true) => {
+    const pace = new StreamPace(connection.openCall(), systemClock, false, canResume);
+    void pace.hold(page);
+    pace.release();
+    return pace;
   };
   const share = Math.floor(PAUSED_STREAMS_MAX / 2);
-  const outcomes: Promise<unknown>[] = [];
-  const hoard = hoarder.openCall();
-  // A negative charge lets any number of streams send their first message.
-  hoard.addWorking(-(2 ** 40));
-  const streams = [];
-  for (let count = 0; count <= share; count++) streams.push(await begin());
-  streams.push(await begin(other));
-  hoard.addWorking(2 ** 40 + 90 * 2 ** 20);
-  for (const stream of streams)
-    outcomes.push(
-      stream.next().then(
+  const rest = { next: async () => ({ value: 'sent' }) };
+  // The second round shows that the first has left nothing counted.
+  for (const _ of ['first', 'second']) {
+    const paces = [...times(share + 1, () => afterPage(greedy)), afterPage(greedy, false), afterPage(other)];
+    const hoard = hoarder.openCall();
+    hoard.addWorking(90 * 2 ** 20);
+    const outcomes = paces.map((pace) =>
+      pace.next(rest).then(
         ({ value }) => value,
         ({ code }) => code,
       ),
     );
-  await outcomes[share];
-  hoarder.close();
-  expect(await Promise.all(outcomes)).toEqual([...times(share, () => 'last'), 'RESOURCE_EXHAUSTED', 'last']);
-  greedy.close();
-  other.close();
+    hoard.close();
+    expect(await Promise.all(outcomes)).toEqual([
+      ...times(share, () => 'sent'),
+      'RESOURCE_EXHAUSTED',
+      'sent',
+      'sent',
+    ]);
+  }
+  for (const connection of [hoarder, greedy, other]) connection.close();
 });
