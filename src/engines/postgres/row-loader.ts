@@ -11,7 +11,8 @@ const RANGES_PER_QUERY_MAX = 128;
 const QUERIES_OF_A_SORT_MAX = READ_CONNECTIONS / 2;
 /**
  * Calls share these reads, so a read stays when its callers go.
- * @limit postgres Reads of single rows that wait for a connection, and likewise reads of ranges. `UNAVAILABLE`.
+ * @limit postgres Reads that wait while all connections are busy. `UNAVAILABLE`. Single rows and ranges count
+ * separately.
  */
 export const WAITING_READS_MAX = 50_000;
 const TOO_MANY_READS = new RingfoldError(
@@ -136,7 +137,7 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
   }
 
   add(group: number | string, request: Request): void {
-    if (this.waitingCount === WAITING_READS_MAX) {
+    if (this.waitingCount >= WAITING_READS_MAX && this.underWayCount === QUERIES_OF_A_SORT_MAX) {
       request.onFailed(TOO_MANY_READS);
       return;
     }
