@@ -125,7 +125,7 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   RESOURCE_EXHAUSTED: {
     region: 'temporary',
     meaning:
-      'A queue is full, or the node has run out of [memory for requests](limits.md#running-a-node-under-load). Nothing was done.',
+      'A queue is full, or the node has run out of [memory for requests](limits.md#running-a-node-under-load). A write was not done. A read or subscription may end midway, and the clients resume it.',
     remedy: 'If it persists, send less, read answers sooner, or add nodes.',
   },
   UNAVAILABLE: {

@@ -181,6 +181,7 @@ function refuseUnsupported(
     PGREQUIREPEER: hosts.some((host) => host === '' || host.startsWith('/')),
     PGGSSENCMODE: isNoneOf('PGGSSENCMODE', 'disable', 'prefer'),
     PGMINPROTOCOLVERSION: isNoneOf('PGMINPROTOCOLVERSION', '3.0'),
+    PGSSLCERTMODE: !['disable', 'allow', 'require'].includes(`${environment.PGSSLCERTMODE}`),
     PGSSLCRL: tls?.rejectUnauthorized,
     PGSSLCRLDIR: tls?.rejectUnauthorized,
     PGSSLSNI: tls && isNoneOf('PGSSLSNI', '1') && tcpHosts.some((host) => isIP(host) === 0),
@@ -189,7 +190,7 @@ function refuseUnsupported(
   for (const [name, doesMatter] of Object.entries(matters))
     if (environment[name] && doesMatter)
       throw invalidUrl(
-        `psql follows the variable ${name}, but a node cannot. Unset it to connect without it`,
+        `psql follows the variable ${name}, but a node does not support this use of it. Unset it for the node`,
       );
   // libpq reads this file only together with an authority's file.
   const revocations = defaultFile('root.crl');

@@ -143,6 +143,10 @@ function changeIdentifier(
     method,
     path,
     summary,
+    advice:
+      action === 'release'
+        ? 'Look the identifier up first, because another customer may have it by now.'
+        : REPEAT_TO_FINISH,
     rights: "`--link` and `--read customer`. For the kind `deletion-request`, `--remove '*'` or `--operate`",
     parameters: {
       kind: z.string().describe('`email`, `phone`, `anonymous`, or a kind of your own.'),

@@ -98,6 +98,7 @@ describe('the URL of --postgres', () => {
     ['PGREQUIREPEER', `${SHOP}?host=/run/postgresql`],
     ['PGREQUIREPEER', `${SHOP}?host=db,/run/postgresql`],
     ['PGREQUIREPEER', 'postgres:///shop'],
+    ['PGSSLCERTMODE', SHOP],
     ['PGSSLCRL', `${SHOP}?sslmode=verify-full`],
     ['PGSSLCRL', `${SHOP}?sslmode=require&sslrootcert=${certificate('authority')}`],
     ['PGSSLCRLDIR', `${SHOP}?sslmode=verify-ca&sslrootcert=${certificate('authority')}`],
