@@ -14,6 +14,12 @@ interface NativeStream {
 
 const OK_TRAILERS = { 'grpc-status': '0', 'grpc-message': 'OK' };
 
+/**
+ * The stream closes before its write is reported as done. Node.js then makes an error that nobody gets, unless the stream
+ * has one already. Its stack trace costs a tenth of a lookup.
+ */
+const ANSWERED = new Error('the call is answered');
+
 let sendNatively: ((this: ServerHttp2Stream) => void) | undefined;
 
 /** Ends a stream that has responded with `waitForTrailers`. */
@@ -32,6 +38,7 @@ function sendAndLearn(this: ServerHttp2Stream): void {
   native!.trailers = (...encoded) => {
     sendNatively = function () {
       if (submit.apply(Reflect.get(this, key!), encoded) < 0) this.destroy();
+      Reflect.get(this, '_writableState').errored = ANSWERED;
     };
     return submit.apply(native, encoded);
   };
