@@ -60,10 +60,12 @@ const refused = (key: string, index: string) => ({
   ),
 });
 
-it('status reports a key that has changed hands between two parts of a backup', async () => {
-  const source = await TestCluster.start({ aggregates, partitions: 2 });
-  const name = ({ client }: TestCluster, customerId: string, data: string) =>
-    client.append(customerId, { type: 'named', data }, { aggregate: 'user' });
+const name = ({ client }: TestCluster, customerId: string, data: string) =>
+  client.append(customerId, { type: 'named', data }, { aggregate: 'user' });
+
+/** Restores a backup whose second part broke off, while the key `shared` went from Bob to Ana. */
+async function restoredAfterHandover(sourceModel: typeof aggregates) {
+  const source = await TestCluster.start({ aggregates: sourceModel, partitions: 2 });
   // Bob is in the first partition, and Ana in the second, which is read again from a new snapshot.
   await name(source, 'bob', 'shared');
   const admin = connectAdmin(source.nodes[0]!.controlAddress);
@@ -83,7 +85,18 @@ it('status reports a key that has changed hands between two parts of a backup', 
   const copy = await TestCluster.start({ aggregates, partitions: 2 });
   await copy.restore(backup);
   const holders = await copy.client.find('login', 'shared').toArray();
-  expect(holders.map(({ customerId }) => customerId).sort()).toEqual(['ana', 'bob']);
+  return { copy, holderIds: holders.map(({ customerId }) => customerId).sort() };
+}
+
+it('a backup with a unique index begins anew when a part breaks off, so that a moved key has one holder', async () => {
+  const { holderIds } = await restoredAfterHandover(aggregates);
+  expect(holderIds).toEqual(['ana']);
+});
+
+it('status reports a key that has changed hands between two parts of a backup', async () => {
+  // Without a unique index, the backup keeps its first part.
+  const { copy, holderIds } = await restoredAfterHandover([user]);
+  expect(holderIds).toEqual(['ana', 'bob']);
   await expect(name(copy, 'eve', 'shared')).rejects.toMatchObject({ code: 'KEY_TAKEN' });
   const status = await copy.run(['status']);
   expect(status.stdout.replace(/\s+/g, ' ')).toMatch(/customers share 1 key, such as "shared".*a backup/);

@@ -3,8 +3,8 @@
  * while the parts are read one at a time and written to a directory or a pipe (`backup-target.ts`).
  *
  * A part that breaks off is dropped, and it and the remaining parts are read from new snapshots. If the cluster has
- * consumers, the backup starts over instead. The manifest comes last, so a failure leaves nothing that looks
- * like a backup. `scheduled-backups.ts` repeats this on a schedule.
+ * consumers or a unique index, the backup starts over instead. The manifest comes last, so a failure leaves nothing
+ * that looks like a backup. `scheduled-backups.ts` repeats this on a schedule.
  */
 
 import { randomUUID } from 'node:crypto';

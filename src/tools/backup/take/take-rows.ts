@@ -30,8 +30,8 @@ export interface BackupRun {
 }
 
 /**
- * Attempts to back up a partition. Past this limit, the backup fails. If the cluster has consumers, each attempt
- * repeats the whole backup.
+ * Attempts to back up a partition. Past this limit, the backup fails. If the cluster has consumers or a unique
+ * index, each attempt repeats the whole backup.
  */
 const ATTEMPTS_MAX = 5;
 
@@ -41,40 +41,45 @@ type RowContents = Pick<
 >;
 
 /**
- * Writes the parts of a backup. When a part breaks off, the remaining parts are read from a new snapshot. With
- * consumers, the backup starts over: a consumer's write from one partition to another could otherwise be missing from
- * both parts.
+ * Writes the parts of a backup. When a part breaks off, the remaining parts are read from a new snapshot, unless all
+ * parts must be of one moment.
  */
 export async function takeRows(run: BackupRun): Promise<RowContents> {
   const { admin, clusterId, callOptions } = run;
   const parts: BackupPart[] = [];
-  let hasConsumers = false;
+  let needsOneMoment = false;
   for (let failures = 0; ;) {
     let moment: ClusterSnapshot | undefined;
     try {
       const fromHash = parts.at(-1)?.end ?? 0;
       moment = await ClusterSnapshot.open(admin.backups, { clusterId, fromHash }, callOptions);
       const { description } = moment;
-      hasConsumers ||= description.parts.some((part) => part.hasConsumers);
-      if (description.parts[0]?.start !== fromHash || (hasConsumers && fromHash > 0)) {
+      needsOneMoment ||= spansPartitions(description);
+      if (description.parts[0]?.start !== fromHash || (needsOneMoment && fromHash > 0)) {
         parts.length = 0;
         throw new RingfoldError('UNAVAILABLE', 'the cluster has changed since the backup began');
       }
       for (const part of description.parts) {
         parts.push(await takePart(run, moment, part, parts));
-        if (!hasConsumers) failures = 0;
+        if (!needsOneMoment) failures = 0;
       }
       return contentsOf(description, parts);
     } catch (thrown) {
       await moment?.close();
       moment = undefined;
       await prepareNextAttempt(run, thrown, ++failures);
-      if (hasConsumers && parts.splice(0).length > 0)
+      if (needsOneMoment && parts.splice(0).length > 0)
         await run.onNote(`the backup begins anew: ${printable(RingfoldError.from(thrown).message)}`);
     } finally {
       await moment?.close();
     }
   }
+}
+
+/** A consumer's write or a unique key may move from one partition to another, and be in both parts or in neither. */
+function spansPartitions({ parts, recordedModel }: BackupMoment): boolean {
+  const guards = recordedModel?.guards ?? [];
+  return parts.some((part) => part.hasConsumers) || guards.some((guard) => guard.startsWith('unique/'));
 }
 
 function contentsOf(moment: BackupMoment, parts: BackupPart[]): RowContents {
