@@ -1,8 +1,6 @@
-import { CANCELLED, EXPIRED } from '../core/call-end.js';
 import { RingfoldError } from '../core/errors.js';
-import { isCancelled } from '../ports/call-checks.js';
 import type { ProposeOptions } from '../ports/partition-log.js';
-import { hasGone } from './log-errors.js';
+import { whyReaderLeft } from './log-errors.js';
 
 interface Waiter {
   index: number;
@@ -70,9 +68,10 @@ export class AppliedWaiters {
   /** Fails the waiters whose callers have gone. Many lookups wait for a moment, and a watch would slow each one down. */
   dropUnwanted(nowMs: number): void {
     for (const waiter of this.waiters) {
-      if (waiter.caller === undefined || !hasGone(waiter.caller, nowMs)) continue;
+      const error = whyReaderLeft(waiter.caller, nowMs);
+      if (error === undefined) continue;
       this.waiters.delete(waiter);
-      waiter.reject(isCancelled(waiter.caller) ? CANCELLED : EXPIRED);
+      waiter.reject(error);
     }
   }
 

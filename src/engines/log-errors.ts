@@ -1,5 +1,6 @@
 /** The refusals of `PartitionLog` that are the same on every engine. */
 
+import { CANCELLED, EXPIRED } from '../core/call-end.js';
 import { RingfoldError } from '../core/errors.js';
 import { NOT_DONE } from '../core/write-outcome.js';
 import { isCancelled } from '../ports/call-checks.js';
@@ -9,6 +10,11 @@ const RETRY_NOT_REACHED_MS = 50;
 
 export function hasGone(options: ProposeOptions, nowMs: number): boolean {
   return isCancelled(options) || options.deadlineMs <= nowMs;
+}
+
+export function whyReaderLeft(caller: ProposeOptions | undefined, nowMs: number): RingfoldError | undefined {
+  if (caller === undefined || !hasGone(caller, nowMs)) return undefined;
+  return isCancelled(caller) ? CANCELLED : EXPIRED;
 }
 
 export function whyNotToExecute(options: ProposeOptions, nowMs: number): RingfoldError | undefined {

@@ -64,6 +64,13 @@ const HEAP_GIB = getHeapStatistics().heap_size_limit / 2 ** 30;
 const OPEN_CALLS_MAX = OPEN_CALLS_PER_GIB * Math.max(1, Math.round(HEAP_GIB));
 const OWN_CALLS = 4;
 /**
+ * An HTTP caller cancels by closing its connection, and gets `OWN_CALLS` again with its next one.
+ * @limit node Calls that still run after their connection has closed, per GiB of heap limit. New requests to
+ * `--http-listen` fail with `RESOURCE_EXHAUSTED`. A smaller heap counts as 1 GiB.
+ */
+const ABANDONED_CALLS_PER_GIB = 4_096;
+export const ABANDONED_CALLS_MAX = ABANDONED_CALLS_PER_GIB * Math.max(1, Math.round(HEAP_GIB));
+/**
  * The store keeps a stream's last message until it makes the next one. Charging for it would let waiting streams fill
  * the budget that they wait for.
  * @limit node Long reads and subscriptions that wait for memory to send their next batch, per GiB of heap limit.
@@ -110,6 +117,8 @@ export class MemoryBudget {
   readonly usage = new Usage();
   /** The number of open calls on all connections, without the first `OWN_CALLS` of each. */
   openCalls = 0;
+  /** The first `OWN_CALLS` of each closed connection, while they still run. */
+  abandonedCalls = 0;
   private readonly clock: Clock;
   private readonly logger: Logger;
   private readonly connections = new Set<ConnectionMemory>();
@@ -135,6 +144,11 @@ export class MemoryBudget {
     if (this.connections.size > 0) return;
     this.cancelReview?.();
     this.cancelReview = undefined;
+  }
+
+  /** @throws RESOURCE_EXHAUSTED */
+  checkAbandonedCalls(): void {
+    if (this.abandonedCalls >= ABANDONED_CALLS_MAX) throw TOO_MANY_ABANDONED;
   }
 
   /**
@@ -253,11 +267,13 @@ export class ConnectionMemory implements AnswerRoom {
   openCall(): CallMemory {
     const call = new CallMemory(this, this.calls.length);
     if (this.calls.push(call) > OWN_CALLS) this.budget.openCalls++;
+    else if (this.isClosed) this.budget.abandonedCalls++;
     return call;
   }
 
   closeCall(call: CallMemory): void {
     if (this.calls.length > OWN_CALLS) this.budget.openCalls--;
+    else if (this.isClosed) this.budget.abandonedCalls--;
     const last = this.calls.pop()!;
     if (last !== call) {
       this.calls[call.place] = last;
@@ -275,6 +291,7 @@ export class ConnectionMemory implements AnswerRoom {
   }
 
   close(): void {
+    if (!this.isClosed) this.budget.abandonedCalls += Math.min(this.calls.length, OWN_CALLS);
     this.isClosed = true;
     for (const build of this.builds) {
       this.#dequeue(build);
@@ -494,6 +511,12 @@ export const NO_ROOM = new RingfoldError(
 export const TOO_MANY_CALLS = new RingfoldError(
   'RESOURCE_EXHAUSTED',
   `this connection has used its share of the ${OPEN_CALLS_MAX} calls that the node keeps open; end some, and try again`,
+  { retryAfterMs: RETRY_MS },
+);
+
+const TOO_MANY_ABANDONED = new RingfoldError(
+  'RESOURCE_EXHAUSTED',
+  `${ABANDONED_CALLS_MAX} calls still wait on this node after their callers have gone; try again, and run \`ringfold status\` if this lasts`,
   { retryAfterMs: RETRY_MS },
 );
 

@@ -215,16 +215,20 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     if (monitored !== undefined)
       return await monitored.until(toStart?.then(() => run(context)) ?? run(context));
     const admitted = () => admission?.call(context, run) ?? run(context);
+    let work: Promise<unknown> | undefined;
     let answer: unknown;
     let sizeBytes: number;
+    memory.beginWork();
     try {
       if (toStart !== undefined) await deadlines.race(deadlineMs, toStart, tooLate);
       // Enforce the deadline here too. The store checks a deadline only between its steps, and a step can wait for an
       // election.
-      const work = isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted();
+      work = isPage ? memory.build(admitted, PAGE_BUILD_BYTES) : admitted();
       answer = await deadlines.race(deadlineMs, work, tooLate);
       sizeBytes = holdAnswer(http, answer, isRead);
     } catch (thrown) {
+      // The work may outlast its deadline.
+      void Promise.allSettled([work]).then(() => memory.endWork());
       monitor?.end(startedAtMs, { trace }, thrown);
       throw isWrite ? writeFailure(thrown, call?.appendId, operation.advice) : thrown;
     }
@@ -272,6 +276,8 @@ function receiverOf(operation: Operation, environment: HttpEnvironment) {
     const { raw, url, params } = request;
     const http = httpRequestOf(request);
     const { credentials, principal, caller } = admit(request);
+    // The operators' port has limits of its own, and must still answer.
+    if (environment.control === undefined) http.memory.connection.budget.checkAbandonedCalls();
     const parameters = readParameters(operation, url, params as Record<string, string>);
     if (caller !== undefined) operation.checkRights?.(caller, parameters);
     let body: unknown;

@@ -16,6 +16,7 @@ import { createModel } from '../../../src/core/model/model.js';
 import { NO_BYTES, utf8Bytes } from '../../../src/lib/binary/bytes.js';
 import { Admission, CONTROL_LIMITS } from '../../../src/server/admission.js';
 import { type HttpServerOptions, startHttpServer } from '../../../src/server/http/http-server.js';
+import { ABANDONED_CALLS_MAX, MemoryBudget } from '../../../src/server/memory-budget.js';
 import { startHttpPorts } from '../../../src/wiring/http-ports.js';
 import { CERTIFICATES } from '../../support/certificates.js';
 import { dispatcherOf } from '../../support/fake-dispatcher.js';
@@ -59,6 +60,42 @@ function unfinishedBody(port: number, lengthBytes = 999) {
 }
 
 describe('an HTTP port', () => {
+  it('refuses requests while too many still run for callers who have gone', async () => {
+    const budget = new MemoryBudget(systemClock, new RecordingLogger());
+    const stuck = Promise.withResolvers<void>();
+    let startedCount = 0;
+    const get = async () => {
+      startedCount++;
+      await stuck.promise;
+      return { status: 'not_found', sessionToken: '' } as const;
+    };
+    const { port, url } = await serve({ budget }, { get });
+    // All but two come from other ports, because thousands of connections would take long.
+    const others = Array.from({ length: ABANDONED_CALLS_MAX - 2 }, () => {
+      const call = budget.connect({ movedBytes: () => 0, close: () => undefined }).openCall();
+      call.beginWork();
+      call.connection.close();
+      return call;
+    });
+    const ask = (query: string) => {
+      const socket = connect(port, '127.0.0.1');
+      socket.write(`GET /v1/customers/ana${query} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
+      return socket;
+    };
+    const cancelled = ask('');
+    await waitUntil(() => startedCount === 1, 'the first lookup runs');
+    const expired = ask('?deadlineMs=50');
+    expect(String(await once(expired, 'data'))).toContain('DEADLINE_EXCEEDED');
+    for (const socket of [cancelled, expired]) socket.destroy();
+    await waitUntil(() => budget.abandonedCalls === ABANDONED_CALLS_MAX, 'both connections have closed');
+    const refused = await askHttp(url, 'GET /v1/customers/ana');
+    expect([refused.json.code, startedCount]).toEqual(['RESOURCE_EXHAUSTED', 2]);
+    stuck.resolve();
+    for (const call of others) call.endWork();
+    await waitUntil(() => budget.abandonedCalls === 0, 'the calls have ended');
+    expect((await askHttp(url, 'GET /v1/customers/ana')).status).toBe(404);
+  });
+
   it('gives up a body that is never finished', async () => {
     const logger = new RecordingLogger();
     const { port } = await serve({ logger, limits: { arrivalMsMax: 200 } });

@@ -2,6 +2,8 @@ import { RingfoldError } from '../../../core/errors.js';
 import type { ReadConfirmation, ReadProbe } from '../../../core/raft/frame.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
+import type { ProposeOptions } from '../../../ports/partition-log.js';
+import { whyReaderLeft } from '../../log-errors.js';
 import type { Raft } from '../consensus/raft.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
 import { type LeaseHolder, type Moment, ReadLeases } from './read-leases.js';
@@ -34,11 +36,9 @@ export interface ReadRoundsOptions {
   promise: () => PromiseLength | undefined;
 }
 
-/** Reads of one group that wait together. */
 interface Waiter {
-  /** When the first of these reads arrived. */
   readonly sinceMs: number;
-  readonly promise: Promise<void>;
+  readonly caller: ProposeOptions | undefined;
   readonly resolve: () => void;
   readonly reject: (error: RingfoldError) => void;
 }
@@ -49,8 +49,6 @@ interface Pending {
   readonly confirmedBy: Set<ReplicaId>;
   /** The shortest promise among this node's own and the confirmations so far. */
   promiseMs: number;
-  /** The waiter that further reads join until the round begins. */
-  joined: Waiter | undefined;
   asked: readonly string[];
   /** Nodes that are asked only if the others do not answer soon. */
   spared: readonly string[];
@@ -104,12 +102,13 @@ export class ReadRounds {
   }
 
   /** Resolves when a quorum has confirmed, after this call, that this node's replica leads the group in the term. */
-  confirm(group: number, term: number): Promise<void> {
-    const pending = this.pendingOf(group, term);
-    const waiter = pending.joined ?? this.newWaiter(pending);
+  confirm(group: number, term: number, caller?: ProposeOptions): Promise<void> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const sinceMs = this.options.clock.monotonicMs();
+    this.pendingOf(group, term).waiters.push({ sinceMs, caller, resolve, reject });
     this.nextReads++;
     this.schedule();
-    return waiter.promise;
+    return promise;
   }
 
   /** Confirms the groups of another node's probe whose term matches here, and binds them by this node's promise. */
@@ -166,7 +165,6 @@ export class ReadRounds {
     const pending: Pending = {
       term,
       waiters: [],
-      joined: undefined,
       confirmedBy: new Set(),
       promiseMs: this.options.promise()?.durationMs ?? 0,
       asked: [],
@@ -174,18 +172,6 @@ export class ReadRounds {
     };
     this.next.set(group, pending);
     return pending;
-  }
-
-  private newWaiter(pending: Pending): Waiter {
-    let [resolve, reject]: [() => void, Waiter['reject']] = [() => undefined, () => undefined];
-    const promise = new Promise<void>((onConfirmed, onError) => {
-      resolve = onConfirmed;
-      reject = onError;
-    });
-    const waiter = { sinceMs: this.options.clock.monotonicMs(), promise, resolve, reject };
-    pending.waiters.push(waiter);
-    pending.joined = waiter;
-    return waiter;
   }
 
   private schedule(): void {
@@ -264,20 +250,23 @@ export class ReadRounds {
     for (const [nodeId, groups] of probes) this.options.frames.readProbe(nodeId, { round, groups });
   }
 
-  /** Abandons a round that timed out, perhaps over a lost frame. Its reads join the next round, or fail if too old. */
+  /**
+   * Abandons a round that timed out, perhaps over a lost frame. Its reads join the next round, unless they are too old
+   * or their callers have gone.
+   */
   private retry(number: number): void {
     const round = this.rounds.get(number);
     if (round === undefined) return;
     this.rounds.delete(number);
-    const oldestMs = this.options.clock.monotonicMs() - this.options.waitMaxMs;
-    for (const [group, { term, waiters }] of round.groups) {
-      const patient = waiters.filter(({ sinceMs }) => sinceMs > oldestMs);
-      giveUp(
-        waiters.filter(({ sinceMs }) => sinceMs <= oldestMs),
-        noQuorum(),
-      );
-      if (patient.length > 0) this.pendingOf(group, term).waiters.push(...patient);
-    }
+    const nowMs = this.options.clock.monotonicMs();
+    const tooOld = noQuorum();
+    for (const [group, { term, waiters }] of round.groups)
+      for (const waiter of waiters) {
+        const isTooOld = waiter.sinceMs <= nowMs - this.options.waitMaxMs;
+        const error = isTooOld ? tooOld : whyReaderLeft(waiter.caller, nowMs);
+        if (error === undefined) this.pendingOf(group, term).waiters.push(waiter);
+        else waiter.reject(error);
+      }
     this.schedule();
   }
 

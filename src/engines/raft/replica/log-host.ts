@@ -2,6 +2,7 @@ import type { RingfoldError } from '../../../core/errors.js';
 import type { Message } from '../../../core/raft/types.js';
 import { markOf } from '../../../core/stream/term-marks.js';
 import type { Logger } from '../../../ports/logger.js';
+import type { ProposeOptions } from '../../../ports/partition-log.js';
 import type { Random } from '../../../ports/random.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
@@ -59,8 +60,8 @@ export class LogHost {
   }
 
   /** Resolves when a quorum has confirmed, after this call, that the local replica leads the group in this term. */
-  confirmLeadership(group: number, term: number): Promise<void> {
-    return this.options.rounds.confirm(group, term);
+  confirmLeadership(group: number, term: number, caller?: ProposeOptions): Promise<void> {
+    return this.options.rounds.confirm(group, term, caller);
   }
 
   /** Whether a lease proves that the local replica leads its group now. Using a lease keeps it renewed. */

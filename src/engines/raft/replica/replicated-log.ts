@@ -202,7 +202,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const { host } = this.options;
     if (host.useLease(this)) return this.#whenVisible(read.index, hash, caller);
     return host
-      .confirmLeadership(this.group, read.term)
+      .confirmLeadership(this.group, read.term, caller)
       .then(() => this.#whenVisible(read.index, hash, caller));
   }
 

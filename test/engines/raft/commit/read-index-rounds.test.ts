@@ -196,6 +196,19 @@ describe('a read round', () => {
     expect(read.state).toBe('UNAVAILABLE');
   });
 
+  it('that nobody answers drops the reads whose callers have gone', async () => {
+    const cancelled = { deadlineMs: Number.POSITIVE_INFINITY, isCancelled: false };
+    const expiring = { deadlineMs: leader.clock.monotonicMs() + 10 };
+    const callers = [cancelled, expiring, { ...cancelled }];
+    const reads = callers.map((caller) => watch(leader.rounds.confirm(1, 5, caller)));
+    await leader.turn();
+    cancelled.isCancelled = true;
+    await leader.clock.advance(ROUND_TIMEOUT_MS);
+    leader.confirm(2, [1]);
+    await leader.turn();
+    expect(reads.map(({ state }) => state)).toEqual(['CANCELLED', 'DEADLINE_EXCEEDED', 'confirmed']);
+  });
+
   it.each([
     ['before the round is sent', async () => undefined],
     ['before it is confirmed', () => leader.turn()],
