@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { ABORTED } from '../../lib/async/cancellation.js';
 import { isLocalConnection } from '../../lib/network/local-connection.js';
+import type { Scheduler } from '../../ports/scheduler.js';
 import type { ConnectionMemory } from '../memory-budget.js';
 import type { OpenPort } from '../open-port.js';
 
@@ -23,24 +24,28 @@ export class HttpConnection {
   /** The answers that are not sent yet, in order. */
   readonly answers: ServerResponse[] = [];
   readonly #socket: Socket;
+  readonly #scheduler: Scheduler;
   #peer: Peer | undefined;
 
-  constructor(socket: Socket, memory: ConnectionMemory | undefined) {
+  constructor(socket: Socket, memory: ConnectionMemory | undefined, scheduler: Scheduler) {
+    this.#scheduler = scheduler;
     this.#socket = socket;
     this.memory = memory;
   }
 
   get peer(): Peer {
-    this.#peer ??= peerOf(this.#socket);
+    this.#peer ??= peerOf(this.#socket, this.#scheduler);
     return this.#peer;
   }
 }
 
-function peerOf(socket: Socket): Peer {
+function peerOf(socket: Socket, scheduler: Scheduler): Peer {
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
-  if (socket.destroyed) closing.abort(ABORTED);
-  else socket.once('close', () => closing.abort(ABORTED));
+  const abort = () => closing.abort(ABORTED);
+  if (socket.destroyed) abort();
+  // A client that exits closes all its connections at once. The ends of their calls are paced like starts.
+  else socket.once('close', () => (scheduler.admitCall() ? abort() : scheduler.addCallStart(abort)));
   const name =
     socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate()?.subject?.CN : undefined;
   return {
@@ -53,8 +58,13 @@ function peerOf(socket: Socket): Peer {
 /** The connections of a port, and their unsent answers. */
 export class HttpConnections {
   readonly #bySocket = new WeakMap<Duplex, HttpConnection>();
+  readonly #scheduler: Scheduler;
   #answerCount = 0;
   #onAnswered: (() => void) | undefined;
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler;
+  }
 
   /** Records an answer as unsent, and returns its connection. */
   add(response: ServerResponse, port: OpenPort): HttpConnection {
@@ -81,7 +91,7 @@ export class HttpConnections {
   }
 
   #open(socket: Socket, port: OpenPort): HttpConnection {
-    const connection = new HttpConnection(socket, port.memoryOf(socket));
+    const connection = new HttpConnection(socket, port.memoryOf(socket), this.#scheduler);
     this.#bySocket.set(socket, connection);
     socket.on('close', () => this.#subtract(connection.answers.splice(0).length));
     return connection;

@@ -79,7 +79,7 @@ export async function serveHttp(
   const limits = { ...HTTP_LIMITS, ...options.limits };
   const environment = { logger, tls, limits, openCalls: new OpenCalls(), deadlines };
   const server = createProtocolServer(environment);
-  const connections = new HttpConnections();
+  const connections = new HttpConnections(clock.scheduler);
   let loading: Promise<Routes> | undefined;
   let routes: Routes | undefined;
   let closing: Promise<void> | undefined;
@@ -90,6 +90,8 @@ export async function serveHttp(
   const routeInTurn = async (request: HttpRequest) => {
     loading ??= loadRoutes(environment);
     routes = await loading;
+    // Many requests may have waited for the routes.
+    if (!clock.scheduler.admitCall()) await new Promise<void>((start) => clock.scheduler.addCallStart(start));
     // A pipelined request waits until the answers before it have left, so a connection holds one answer at a time.
     if (request.response.socket === null) await once(request.response, 'socket');
     route(request);
@@ -150,14 +152,15 @@ export async function serveHttp(
  */
 async function loadApp(environment: HttpEnvironment): Promise<Routes> {
   const { scheduler } = environment.clock;
-  const load = <Loaded>(step: () => Promise<Loaded>) => {
+  const load = async <Loaded>(step: () => Promise<Loaded>) => {
     const mark = scheduler.mark();
-    return step().finally(() => scheduler.recordSince('loadingHttp', mark));
+    const loaded = await step();
+    scheduler.recordSince('loadingHttp', mark);
+    await pause(LOADING_PAUSE_MS);
+    return loaded;
   };
   await load(() => import('fastify'));
-  await pause(LOADING_PAUSE_MS);
   const { createApp } = await load(() => import('./app.js'));
-  await pause(LOADING_PAUSE_MS);
   return await load(() => createApp(environment));
 }
 

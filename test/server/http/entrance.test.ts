@@ -2,11 +2,14 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../../src/adapters/system-clock.js';
 import type { HttpRequest, Routes } from '../../../src/server/http/http-request.js';
 import { serveHttp } from '../../../src/server/http/http-server.js';
 import { MemoryBudget } from '../../../src/server/memory-budget.js';
+import { countingScheduler } from '../../support/counting-scheduler.js';
 import { askHttp } from '../../support/http-api.js';
 import { ManualClock } from '../../support/manual-clock.js';
+import { PerTurn } from '../../support/per-turn.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { waitUntil } from '../../support/wait-until.js';
 
@@ -93,6 +96,27 @@ it('routes pipelined requests one at a time, and closes without waiting for a ca
   // The clock stands still, so the grace never ends.
   await server.close(5000);
   await waitUntil(() => usage.heldBytes === 0);
+});
+
+it('starts the requests that waited for the routes over several turns, and cancels them so too', async () => {
+  const [started, cancelled] = [new PerTurn(), new PerTurn()];
+  const [clock, logger] = [{ ...systemClock, scheduler: countingScheduler(1) }, new RecordingLogger()];
+  const budget = new MemoryBudget(clock, logger);
+  const routes = Promise.withResolvers<Routes>();
+  const server = await serveHttp({ listen: '127.0.0.1:0', clock, logger, budget }, () => routes.promise);
+  onTestFinished(() => server.close(0));
+  const sockets = Array.from({ length: 100 }, () => connect(server.port, '127.0.0.1'));
+  for (const socket of sockets) socket.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n');
+  await waitUntil(() => budget.usage.heldBytes === 100 * '/hosta'.length, 'all requests have arrived');
+  routes.resolve(({ connection }) => {
+    started.count();
+    connection.peer.signal.addEventListener('abort', cancelled.count);
+  });
+  await waitUntil(() => started.total === 100, 'all requests have started');
+  for (const socket of sockets) socket.destroy();
+  await waitUntil(() => cancelled.total === 100, 'all requests are cancelled');
+  expect(started.most).toBeLessThan(50);
+  expect(cancelled.most).toBeLessThan(50);
 });
 
 it('adds no second listener for an event, which would keep each request alive until a full collection', async () => {
