@@ -63,23 +63,30 @@ const refused = (key: string, index: string) => ({
 const name = ({ client }: TestCluster, customerId: string, data: string) =>
   client.append(customerId, { type: 'named', data }, { aggregate: 'user' });
 
-/** Restores a backup whose second part broke off, while the key `shared` went from Bob to Ana. */
-async function restoredAfterHandover(sourceModel: typeof aggregates) {
-  const source = await TestCluster.start({ aggregates: sourceModel, partitions: 2 });
-  // Bob is in the first partition, and Ana in the second, which is read again from a new snapshot.
-  await name(source, 'bob', 'shared');
+/** Takes a backup whose second part breaks off after `meanwhile`. */
+async function brokenBackup(source: TestCluster, meanwhile?: () => Promise<void>) {
   const admin = connectAdmin(source.nodes[0]!.controlAddress);
   const read = admin.backups.read.bind(admin.backups);
   let reads = 0;
   admin.backups.read = async function* (request, options) {
     if (++reads !== 2) return yield* read(request, options);
-    await name(source, 'bob', 'other');
-    await name(source, 'ana', 'shared');
+    await meanwhile?.();
     throw new RingfoldError('UNAVAILABLE', 'the connection was lost');
   };
   const backup = join(await temporaryDirectory(), 'backup');
-  expect(await runAt(source.nodes[0]!, ['backup', backup], { adminAt: () => admin })).toMatchObject({
-    exitCode: 0,
+  const { exitCode, stderr } = await runAt(source.nodes[0]!, ['backup', backup], { adminAt: () => admin });
+  expect(exitCode, stderr).toBe(0);
+  return { backup, stderr };
+}
+
+/** Restores a backup whose second part broke off, while the key `shared` went from Bob to Ana. */
+async function restoredAfterHandover(sourceModel: typeof aggregates) {
+  const source = await TestCluster.start({ aggregates: sourceModel, partitions: 2 });
+  // Bob is in the first partition, and Ana in the second, which is read again from a new snapshot.
+  await name(source, 'bob', 'shared');
+  const { backup } = await brokenBackup(source, async () => {
+    await name(source, 'bob', 'other');
+    await name(source, 'ana', 'shared');
   });
 
   const copy = await TestCluster.start({ aggregates, partitions: 2 });
@@ -91,6 +98,12 @@ async function restoredAfterHandover(sourceModel: typeof aggregates) {
 it('a backup with a unique index begins anew when a part breaks off, so that a moved key has one holder', async () => {
   const { holderIds } = await restoredAfterHandover(aggregates);
   expect(holderIds).toEqual(['ana']);
+});
+
+it('a backup also begins anew while the first unique index is being rolled out', async () => {
+  const source = await TestCluster.start({ aggregates, previousModel: ['built-in'], partitions: 2 });
+  await source.client.append('bob', { type: 'tagged', data: { tag: 'vip' } });
+  expect((await brokenBackup(source)).stderr).toContain('the backup begins anew');
 });
 
 it('status reports a key that has changed hands between two parts of a backup', async () => {

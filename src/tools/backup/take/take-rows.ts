@@ -78,7 +78,8 @@ export async function takeRows(run: BackupRun): Promise<RowContents> {
 
 /** A consumer's write or a unique key may move from one partition to another, and be in both parts or in neither. */
 function spansPartitions({ parts, recordedModel }: BackupMoment): boolean {
-  const guards = recordedModel?.guards ?? [];
+  // During a rollout, a member checks a new index before the cluster has recorded it.
+  const guards = [recordedModel, ...(recordedModel?.members ?? [])].flatMap((one) => one?.guards ?? []);
   return parts.some((part) => part.hasConsumers) || guards.some((guard) => guard.startsWith('unique/'));
 }
 
