@@ -1,6 +1,6 @@
 import type { CancelSignal } from '../lib/async/cancellation.js';
 import { WaitingLine } from '../lib/async/waiting-line.js';
-import { type Timers, watchCaller } from './call-end.js';
+import { CANCELLED, type Timers, watchCaller } from './call-end.js';
 
 /** The part of a `Clock` that paces new calls. */
 interface Clock extends Timers {
@@ -15,6 +15,7 @@ export class CallStarts {
   readonly #clock: Clock;
   readonly #waiting = new WaitingLine();
   #isStepPlanned = false;
+  #isClosed = false;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -27,9 +28,15 @@ export class CallStarts {
       this.#planStep();
     }
     // The transports enforce deadlines, so a burst needs no timer for each call here.
-    return this.#waiting.wait(
-      watchCaller({ cancellation, deadlineMs: Number.POSITIVE_INFINITY }, this.#clock),
-    );
+    const watch = watchCaller({ cancellation, deadlineMs: Number.POSITIVE_INFINITY }, this.#clock);
+    return this.#waiting.wait(watch).then(() => {
+      if (this.#isClosed) throw CANCELLED;
+    });
+  }
+
+  /** Lets no waiting call start. Their cancellations are paced too, and may come after their turns. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   #planStep(): void {

@@ -64,9 +64,9 @@ const HEAP_GIB = getHeapStatistics().heap_size_limit / 2 ** 30;
 const OPEN_CALLS_MAX = OPEN_CALLS_PER_GIB * Math.max(1, Math.round(HEAP_GIB));
 const OWN_CALLS = 4;
 /**
- * An HTTP caller cancels by closing its connection, and gets `OWN_CALLS` again with its next one.
- * @limit node Calls that still run after their connection has closed, per GiB of heap limit. New requests to
- * `--http-listen` fail with `RESOURCE_EXHAUSTED`. A smaller heap counts as 1 GiB.
+ * A caller that cancels by closing its connection, as over HTTP, gets `OWN_CALLS` again with its next one.
+ * @limit node Calls that still run after their connection has closed, per GiB of heap limit. All callers of the HTTP
+ * API and of unary gRPC methods get `RESOURCE_EXHAUSTED`, except on the control ports. A smaller heap counts as 1 GiB.
  */
 const ABANDONED_CALLS_PER_GIB = 4_096;
 export const ABANDONED_CALLS_MAX = ABANDONED_CALLS_PER_GIB * Math.max(1, Math.round(HEAP_GIB));
@@ -293,6 +293,7 @@ export class ConnectionMemory implements AnswerRoom {
   close(): void {
     if (!this.isClosed) this.budget.abandonedCalls += Math.min(this.calls.length, OWN_CALLS);
     this.isClosed = true;
+    this.starts.close();
     for (const build of this.builds) {
       this.#dequeue(build);
       build.reject(CANCELLED);

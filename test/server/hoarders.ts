@@ -1,8 +1,10 @@
 /** Callers that no client library imitates: they send any bytes, and read only when told. */
+
 import { once } from 'node:events';
 import { type ClientHttp2Stream, connect, type IncomingHttpHeaders } from 'node:http2';
 import { onTestFinished } from 'vitest';
 import { decodeError } from '../../src/codec/wire/error-detail.js';
+import type { CallMemory, MemoryBudget } from '../../src/server/memory-budget.js';
 
 export interface RawCall {
   readonly stream: ClientHttp2Stream;
@@ -62,4 +64,12 @@ function outcomeOf(headers: IncomingHttpHeaders): string | undefined {
   if (status === undefined) return undefined;
   if (detail === undefined) return status === '0' ? 'OK' : `status ${status}`;
   return decodeError(Buffer.from(String(detail), 'base64'), 'INTERNAL')?.code;
+}
+
+/** A call that still runs, although its connection has closed. */
+export function abandonedCall(budget: MemoryBudget): CallMemory {
+  const call = budget.connect({ movedBytes: () => 0, close: () => undefined }).openCall();
+  call.beginWork();
+  call.connection.close();
+  return call;
 }

@@ -59,7 +59,7 @@ export function watchCall(call: ServerCall, principal: string, clock: Clock, roo
   const cancel = () => {
     // grpc-js reports the end of every call as `cancelled`, the answered ones too.
     if (isAnswered) return;
-    // A connection takes all its calls with it at once. Their ends queue with the starts, ahead of the waiting calls.
+    // A connection takes all its calls with it at once. Their ends are paced like starts.
     if (meterOf(call).memory.connection.isClosed) clock.scheduler.addCallStart(() => cancellation.cancel());
     else cancellation.cancel();
   };

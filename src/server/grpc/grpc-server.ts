@@ -111,9 +111,10 @@ export async function startControlServer(options: ControlServerOptions): Promise
 
 function bind(call: AnyCall, handler: Handler, environment: CallEnvironment, port: PortName) {
   const monitor = monitorOf(environment.monitoring, port, call);
-  if (!call.responseStream) return unary(environment, call, monitor, handler);
+  const isControl = port === 'control';
+  if (!call.responseStream) return unary(environment, { ...call, isControl }, monitor, handler);
   // A backup or a snapshot that breaks off has to begin again.
-  const method = { ...call, canResume: port !== 'control' };
+  const method = { ...call, canResume: !isControl };
   return serverStream(environment, method, monitor, handler as Handler<unknown, AsyncIterable<unknown>>);
 }
 

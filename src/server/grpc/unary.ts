@@ -39,6 +39,8 @@ export type Respond = (failure: Failure | null, response?: unknown) => void;
 export type UnaryHandler<Request> = (call: UnaryCall<Request>, respond: Respond) => void;
 
 interface UnaryMethod extends Pick<AnyCall, 'kind' | 'retry' | 'isExempt'> {
+  /** The control port has limits of its own, and must answer while the other ports refuse. */
+  isControl?: boolean;
   /** For a method that carries a list of calls: returns the failure of each, or undefined for a success. */
   failuresIn?(response: unknown): unknown[];
 }
@@ -46,7 +48,7 @@ interface UnaryMethod extends Pick<AnyCall, 'kind' | 'retry' | 'isExempt'> {
 /** A handler that answers with what `answer` returns, or with the status of what it throws. */
 export function unary<Request>(
   environment: CallEnvironment,
-  { kind, retry, isExempt, failuresIn }: UnaryMethod,
+  { kind, retry, isExempt, isControl, failuresIn }: UnaryMethod,
   monitor: CallMonitor | undefined,
   answer: Handler<Request>,
 ): UnaryHandler<Request> {
@@ -83,6 +85,7 @@ export function unary<Request>(
     memory.beginWork();
     try {
       const principal = isExempt === undefined ? admit(call, gate) : admitUnlessExempt(call, gate, isExempt);
+      if (!isControl) memory.connection.budget.checkAbandonedCalls();
       watched = watchCall(call, principal, clock, memory.connection);
       const { context } = watched;
       context.trace = trace;

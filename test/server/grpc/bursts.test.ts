@@ -8,6 +8,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../../src/api/customer-store-service.
 import type { CallContext, GetRequest } from '../../../src/core/customer-store.js';
 import { startGrpcServer } from '../../../src/server/grpc/grpc-server.js';
 import {
+  ABANDONED_CALLS_MAX,
   type ConnectionMemory,
   MemoryBudget,
   PAUSED_STREAMS_MAX,
@@ -20,7 +21,7 @@ import { silentLogger } from '../../support/open-node.js';
 import { PerTurn } from '../../support/per-turn.js';
 import { aGet } from '../../support/store-requests.js';
 import { waitUntil } from '../../support/wait-until.js';
-import { framed, rawConnection } from '../hoarders.js';
+import { abandonedCall, framed, rawConnection } from '../hoarders.js';
 
 const { get } = CUSTOMER_STORE_SERVICE;
 const NOT_FOUND = { status: 'not_found', sessionToken: '' };
@@ -142,6 +143,31 @@ it('a cancelled call counts as open until its handler returns', async () => {
   stuck.resolve(NOT_FOUND);
   await waitUntil(() => budget.openCalls === 0, 'the calls have ended');
   expect(await call().finish()).toBe('OK');
+});
+
+it('calls are refused while too many still run for closed connections', async () => {
+  const budget = new MemoryBudget(systemClock, silentLogger);
+  const { address } = await serve(() => NOT_FOUND, { budget });
+  const call = () => rawConnection(address).call('Get', get.requestSerialize(aGet('ada')));
+  const abandoned = times(ABANDONED_CALLS_MAX, () => abandonedCall(budget));
+  expect(await call().finish()).toBe('RESOURCE_EXHAUSTED');
+  abandoned[0]!.endWork();
+  expect(await call().finish()).toBe('OK');
+});
+
+it('a call that waits for its start does not run once its connection has closed', async () => {
+  const budget = new MemoryBudget({ ...systemClock, scheduler: countingScheduler(1) }, silentLogger);
+  const connections = times(100, () => budget.connect({ movedBytes: () => 0, close: () => undefined }));
+  const waits = connections.flatMap(({ starts }) => starts.wait(new AbortController().signal) ?? []);
+  for (const connection of connections.slice(0, -1)) connection.close();
+  const outcomes = waits.map((wait) =>
+    wait.then(
+      () => 'started',
+      ({ code }) => code,
+    ),
+  );
+  expect(waits.length).toBeGreaterThan(50);
+  expect(await Promise.all(outcomes)).toEqual([...times(waits.length - 1, () => 'CANCELLED'), 'started']);
 });
 
 it('answers that waited for memory are built over several turns', async () => {

@@ -26,6 +26,7 @@ import { anyCall } from '../../support/open-node.js';
 import { startRealNode } from '../../support/real-node.js';
 import { RecordingLogger } from '../../support/recording-logger.js';
 import { repeatUntil, waitUntil } from '../../support/wait-until.js';
+import { abandonedCall } from '../hoarders.js';
 
 const services = () => ({
   gate: OPEN_GATE,
@@ -71,12 +72,7 @@ describe('an HTTP port', () => {
     };
     const { port, url } = await serve({ budget }, { get });
     // All but two come from other ports, because thousands of connections would take long.
-    const others = Array.from({ length: ABANDONED_CALLS_MAX - 2 }, () => {
-      const call = budget.connect({ movedBytes: () => 0, close: () => undefined }).openCall();
-      call.beginWork();
-      call.connection.close();
-      return call;
-    });
+    const others = Array.from({ length: ABANDONED_CALLS_MAX - 2 }, () => abandonedCall(budget));
     const ask = (query: string) => {
       const socket = connect(port, '127.0.0.1');
       socket.write(`GET /v1/customers/ana${query} HTTP/1.1\r\nhost: localhost\r\n\r\n`);
