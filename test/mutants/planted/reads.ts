@@ -8,7 +8,7 @@ export const READ_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/engines/raft/commit/read-index-rounds.ts',
-        'confirm(group: number, term: number): Promise<void> {',
+        'confirm(group: number, term: number, caller?: ProposeOptions): Promise<void> {',
         'return Promise.resolve();',
       ),
     ],
