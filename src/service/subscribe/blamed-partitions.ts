@@ -1,4 +1,5 @@
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import type { Ownership } from '../../ports/engine.js';
 
 /** The error detail that lists the failed partitions. It travels between nodes as text. */
 const DETAIL = 'partitions';
@@ -55,3 +56,8 @@ export const DAMAGE_CODES: ReadonlySet<ErrorCode> = new Set([
   'STORAGE_FAILED',
   'STORAGE_FULL',
 ]);
+
+/** Whether a node other than `nodeId` has the partition. It may be out of reach for now. */
+export function hasCopyElsewhere(ownership: Ownership, partition: number, nodeId: string): boolean {
+  return ownership.hasOtherCopies(partition) || ownership.readersOf(partition).some((one) => one !== nodeId);
+}

@@ -3,7 +3,7 @@ import type { CallContext, SubscribeRequest } from '../../core/customer-store.js
 import { RingfoldError } from '../../core/errors.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { sleep } from '../../ports/clock.js';
-import { DAMAGE_CODES } from './blamed-partitions.js';
+import { DAMAGE_CODES, hasCopyElsewhere } from './blamed-partitions.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';
 import { beingSplit, isAfterUnknownSplit } from './subscription-start.js';
 
@@ -156,8 +156,7 @@ export class LeaderIndexes {
   /** Ignores an error that the next leader may avoid. */
   private handleFailure(error: RingfoldError, nodeId: string, numbers: readonly number[]): void {
     if (error.retryable || error.code === 'CANCELLED') return;
-    const hasOther = (number: number) =>
-      this.routes.engine.ownership.readersOf(number).some((one) => one !== nodeId);
+    const hasOther = (number: number) => hasCopyElsewhere(this.routes.engine.ownership, number, nodeId);
     if (DAMAGE_CODES.has(error.code) && numbers.every(hasOther)) return;
     this.failure ??= error;
   }

@@ -3,7 +3,7 @@ import type { CallContext, SubscribeRequest } from '../../core/customer-store.js
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { WakeUp } from '../../lib/async/wake-up.js';
 import { AvoidedServers } from './avoided-servers.js';
-import { blamedOf, DAMAGE_CODES } from './blamed-partitions.js';
+import { blamedOf, DAMAGE_CODES, hasCopyElsewhere } from './blamed-partitions.js';
 import type { SubscriptionRoutes } from './subscription-routes.js';
 import { SubscriptionSource } from './subscription-source.js';
 import { type Cursors, dividedCursors } from './subscription-start.js';
@@ -138,8 +138,7 @@ export class SubscriptionSources {
     const isDamaged = DAMAGE_CODES.has(error.code);
     if (!TRANSIENT.has(error.code) && !isDamaged) throw error;
     const blamed = blamedOf(error, source.partitions);
-    const hasOther = (number: number) =>
-      this.routes.engine.ownership.readersOf(number).some((one) => one !== nodeId);
+    const hasOther = (number: number) => hasCopyElsewhere(this.routes.engine.ownership, number, nodeId);
     if (isDamaged && !blamed.every(hasOther)) throw error;
     this.avoided.add(blamed, nodeId);
     this.drop(source);

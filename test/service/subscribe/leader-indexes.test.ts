@@ -14,6 +14,8 @@ class World {
   /** Of partitions; this node is `a`. */
   leaders: readonly (string | undefined)[] = [];
   servers: readonly string[] = ['a', 'b', 'c'];
+  /** Whether nodes that are out of reach have copies too. */
+  isCutOff = false;
   readonly asked: { nodeId: string; numbers: readonly number[]; atMs: number }[] = [];
   readonly updates: (readonly number[])[] = [];
   result: ReadonlyMap<number, number> | ErrorCode | undefined;
@@ -32,6 +34,7 @@ class World {
       partitions: this.leaders.length,
       ownerOf: (number) => this.leaders[number],
       readersOf: () => [...this.servers],
+      hasOtherCopies: () => this.isCutOff || this.servers.length > 1,
       readIndex: (number) => this.answer('a', [number], 0).then(() => 10 * number),
     });
     const indexes = new LeaderIndexes('somebody', this.ending.signal, layout.engine.ownership.map, {
@@ -155,6 +158,15 @@ describe('the indexes of leaders', () => {
       }
     },
   );
+
+  it('wait for the next leader when this copy is damaged and the others are out of reach', async () => {
+    const world = new World((nodeId) => (nodeId === 'a' ? 'STORAGE_DAMAGED' : undefined));
+    Object.assign(world, { leaders: ['a'], servers: ['a'], isCutOff: true });
+    await world.ask();
+    world.leaders = ['c'];
+    await world.clock.advance(50);
+    expect(world.result).toEqual(new Map([[0, 0]]));
+  });
 
   it('fail when the only copy is damaged, and with what is not expected', async () => {
     for (const code of ['STORAGE_DAMAGED', 'INTERNAL'] as const) {

@@ -9,6 +9,8 @@ import { silentLogger } from '../../support/open-node.js';
 
 interface Layout extends Pick<Ownership, 'ownerOf' | 'readersOf'> {
   partitions: number;
+  /** Default: only the readers have copies. */
+  hasOtherCopies?: Ownership['hasOtherCopies'];
   /** The committed index of a partition that node `a` owns. */
   readIndex(partition: number): Promise<number>;
 }
@@ -19,9 +21,16 @@ export function laidOut({
   readIndex,
   ownerOf,
   readersOf,
+  hasOtherCopies = (number) => readersOf(number).length > 1,
 }: Layout): Pick<SubscriptionRoutes, 'engine' | 'directory'> {
   const map = new PartitionMap(equalKeyRanges(partitions));
-  const ownership: Partial<Ownership> = { map, ownerOf, readersOf, follow: () => () => undefined };
+  const ownership: Partial<Ownership> = {
+    map,
+    ownerOf,
+    readersOf,
+    hasOtherCopies,
+    follow: () => () => undefined,
+  };
   return {
     engine: {
       nodeId: 'a',

@@ -122,6 +122,8 @@ let clock: ManualClock;
 let replicas: Replica[];
 /** Node c has a replica of some, if any. */
 let elsewhere: Set<number>;
+/** The partitions with copies on nodes that do not answer. */
+let outOfReach: Set<number>;
 /** Of node c. */
 let well: Replica[];
 /** The partitions of each call at node b. */
@@ -138,6 +140,7 @@ beforeEach(() => {
   clock = new ManualClock();
   replicas = Array.from({ length: PARTITIONS }, (_, number) => new Replica(number));
   elsewhere = new Set();
+  outOfReach = new Set();
   [opened, openCount, steps] = [[], 0, []];
   [ended, reason, taken] = [undefined, undefined, undefined];
 });
@@ -162,6 +165,7 @@ function begin(): AbortController {
       readIndex: async () => COMMITTED,
       ownerOf: () => 'a',
       readersOf: (number) => (elsewhere.has(number) ? ['b', 'c'] : ['b']),
+      hasOtherCopies: (number) => elsewhere.has(number) || outOfReach.has(number),
     }),
     local: {
       subscribe: () => {
@@ -284,6 +288,15 @@ describe('a node that cannot serve one of many partitions', () => {
     await pass(12_000);
     expect(ended).toBe('UNAVAILABLE');
     expect(reason).toContain(damaged.message);
+    stopping.abort();
+  });
+
+  it('lets the subscriber resume when that one is damaged and its other copies are out of reach', async () => {
+    replicas[BAD]!.notReached = damaged;
+    outOfReach.add(BAD);
+    const stopping = begin();
+    await pass(12_000);
+    expect(ended).toBe('UNAVAILABLE');
     stopping.abort();
   });
 
