@@ -137,7 +137,7 @@ describe('customers', () => {
       return [revisions, ...(nextPageToken === undefined ? [] : await pages(query, nextPageToken))];
     };
     expect((await pages('limit=2')).join(' ')).toBe('0,1 2,3');
-    expect((await pages('direction=backwards')).join(' ')).toBe('3,2,1 0');
+    expect((await pages('direction=backwards')).join(' ')).toBe('3,2 1,0');
     expect((await pages('fromRevision=1&toRevision=2&limit=1')).join(' ')).toBe('1 2');
   });
 
