@@ -130,6 +130,16 @@ async function dropView(dataDir: string, partition: number, id: string): Promise
   await release();
 }
 
+/** The exit code of a restore that leaves a needed view partial. */
+const DEGRADED = 7;
+
+/** Resolves with the notes, on one line. */
+async function restoreWithExit(expected: number, target: TestCluster, ...args: string[]): Promise<string> {
+  const { exitCode, stderr } = await target.run(['restore', ...args]);
+  expect(exitCode, stderr).toBe(expected);
+  return stderr.replace(/\s+/g, ' ');
+}
+
 describe('indexes and projections after a restore', () => {
   it('give the same answers in any number of partitions, and count on', async () => {
     const source = await aSource(4);
@@ -186,7 +196,7 @@ describe('indexes and projections after a restore', () => {
     const removals = join(repository, 'removals.jsonl');
     writeFileSync(removals, (await source.run(['removals'])).stdout);
     const target = await TestCluster.start(options);
-    await target.restore(join(repository, 'first'), '--removals', removals);
+    await restoreWithExit(DEGRADED, target, join(repository, 'first'), '--removals', removals);
     expect((await collect(target.client.read('dock', ofScale))).at(-1)!.data).not.toMatchObject({
       parcel: 'd31',
     });
@@ -215,22 +225,21 @@ describe('indexes and projections after a restore', () => {
         const scrub = await source.run(['backup', 'scrub', dirname(first), '--removed-before', '0s']);
         expect(scrub.exitCode, scrub.stderr).toBe(0);
       }
-      const restore = async (index: typeof parcels) => {
+      const restore = async (index: typeof parcels, exitCode: number) => {
         const own = aggregates.map((one) => (one === parcels ? index : one));
         const cluster = await TestCluster.start({ partitions: 2, aggregates: own });
-        await (how === 'until'
-          ? cluster.restore(later, '--until', until.toISOString())
-          : cluster.restore(first));
+        const args = how === 'until' ? [later, '--until', until.toISOString()] : [first];
+        await restoreWithExit(exitCode, cluster, ...args);
         return cluster;
       };
-      let target = await restore(parcels);
+      let target = await restore(parcels, customerId === 'dock' ? DEGRADED : 0);
       const { stdout } = await target.run(['status']);
       expect(stdout.match(/'[\w-]+' version 1 is partial/g)).toEqual(
         customerId === 'dock' ? ["'parcel' version 1 is partial"] : null,
       );
       if (customerId === 'dock') {
         await expect(answers(target.client)).rejects.toThrow('lacks truncated events');
-        target = await restore(parcelIndex(true));
+        target = await restore(parcelIndex(true), 0);
       }
 
       const retained = await collect(source.client.read('dock', ofScale));
@@ -370,7 +379,7 @@ describe('indexes and projections after a restore', () => {
       aggregates: [scale, reworded, byWeight(2), recent],
       acceptChange: ['per-scale'],
     });
-    const notes = await target.restore(directory);
+    const notes = await restoreWithExit(DEGRADED, target, directory);
     expect(notes).toContain("model has no index 'parcel', so it cannot be read");
     expect(notes).toMatch(/another definition of the projection 'by-weight'.*It is rebuilt/);
     expect(notes).not.toMatch(/recent|per-scale/);
@@ -472,7 +481,7 @@ describe('indexes and projections after a restore', () => {
       const second = await source.backUp({ since: first });
 
       const target = await TestCluster.start({ partitions: 2, aggregates });
-      await target.restore(second, '--until', until.toISOString());
+      await restoreWithExit(isPartial ? DEGRADED : 0, target, second, '--until', until.toISOString());
       const total = target.client.for('by-weight').get(5);
       if (isPartial) await expect(total).rejects.toThrow('lacks truncated events');
       else expect(await total).toBe(33);
