@@ -3,6 +3,9 @@
  * that its sockets hold before it runs a timer, and that work cannot yield. A burst on a hundred connections would hold
  * up Raft's heartbeats for seconds. So once a turn is full, the port stops reading until the next one.
  *
+ * A connection's close arrives behind its requests. To skip the requests of a client that has gone, the port pings a
+ * queued connection shortly before its turn. The client's system answers that with a reset.
+ *
  * HTTP/2 reads from the socket's handle, and `socket.pause()` has no effect on it. So this file uses the handle, which
  * Node.js does not document.
  */
@@ -18,11 +21,17 @@ const TURN_STREAMS_MAX = 250;
 const UNCOUNTED_STREAMS = 16;
 /** A connection that brings this many streams in full turns queues for its next read. */
 const BURST_STREAMS_MIN = 16;
+/** The queued connections that are pinged. A reset needs a few turns to come back. */
+const PINGED_AHEAD = 3;
+/** Node.js fails a connection's eleventh open ping. If that were the keepalive, grpc-js would close the connection. */
+const OPEN_PINGS_MAX = 4;
 
-/** Either call does nothing if it is repeated, or if the socket has closed. */
 interface Handle {
+  /** This call and the next do nothing if they are repeated, or if the socket has closed. */
   readStart(): void;
   readStop(): void;
+  /** Returns an error number once the connection has been reset. */
+  getpeername(address: object): number;
 }
 
 export class SocketPace {
@@ -32,6 +41,9 @@ export class SocketPace {
   readonly #counts = new Map<Http2Session | undefined, number>();
   /** The connections that wait for their next read, in order, each with its streams. */
   readonly #queued = new Map<Http2Session | undefined, number>();
+  /** The queued connections that were pinged during this wait. */
+  readonly #pinged = new Set<Http2Session | undefined>();
+  readonly #openPings = new WeakMap<Http2Session, number>();
   #streamCount = 0;
   #isTurnEndPlanned = false;
 
@@ -81,15 +93,27 @@ export class SocketPace {
     }
   }
 
-  /** Resumes as many connections as will probably fill the next turn. */
+  /** Resumes as many connections as will probably fill the next turn, and pings those for the turns after it. */
   #resumeQueued(): void {
     this.#counts.clear();
     let expectedCount = 0;
     for (const [session, streamCount] of this.#queued) {
-      if (expectedCount >= TURN_STREAMS_MAX) return;
+      if (expectedCount >= TURN_STREAMS_MAX) break;
       expectedCount += streamCount;
       this.#queued.delete(session);
-      this.#handles.get(session)?.readStart();
+      const handle = this.#handles.get(session);
+      if (this.#pinged.delete(session) && handle?.getpeername({})) session!.destroy();
+      else handle?.readStart();
     }
+    for (const session of this.#queued.keys().take(PINGED_AHEAD))
+      if (session?.destroyed === false && !this.#pinged.has(session)) this.#ping(session);
+  }
+
+  #ping(session: Http2Session): void {
+    const openCount = this.#openPings.get(session) ?? 0;
+    this.#pinged.add(session);
+    if (openCount === OPEN_PINGS_MAX) return;
+    this.#openPings.set(session, openCount + 1);
+    session.ping(() => this.#openPings.set(session, this.#openPings.get(session)! - 1));
   }
 }

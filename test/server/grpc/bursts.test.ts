@@ -1,6 +1,6 @@
 /** Calls that come or go by the hundred, on real connections. */
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { type ClientHttp2Session, connect, type ServerHttp2Stream } from 'node:http2';
+import { type ClientHttp2Session, connect, type Http2Session, type ServerHttp2Stream } from 'node:http2';
 import { connect as dial } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../../src/adapters/system-clock.js';
@@ -96,6 +96,26 @@ describe.each([
     isFlooding = false;
     expect(parsed.total - before).toBeLessThan(2400);
     await Promise.all(floods);
+  });
+
+  it('the queued requests of a client that has gone are not read', async () => {
+    const { port } = await serve(() => NOT_FOUND, options);
+    const sessions = await Promise.all(times(30, () => open(port)));
+    const served = new Set<Http2Session>();
+    let parsedCount = 0;
+    onStream(({ session }) => {
+      parsedCount++;
+      served.add(session!);
+    });
+    const flood = async (session: ClientHttp2Session) => {
+      while (!session.destroyed) await ask(session);
+    };
+    for (const session of sessions) times(130, () => flood(session));
+    await waitUntil(() => parsedCount > 30 * 130 && served.size === 30, 'each connection has sent a burst');
+    const before = parsedCount;
+    for (const session of sessions) session.destroy();
+    await waitUntil(() => served.values().every(({ destroyed }) => destroyed), 'the connections have ended');
+    expect(parsedCount - before).toBeLessThan(10 * 130);
   });
 });
 
