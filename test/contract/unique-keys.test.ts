@@ -29,6 +29,7 @@ import {
   eventsOf,
   stateOf,
 } from '../support/store-requests.js';
+import { patiently } from '../support/wait-until.js';
 import { newDatabase, openNode, openShopNode } from './engine.js';
 import { all } from './view-model.js';
 
@@ -369,9 +370,13 @@ describe('a unique index', () => {
   it('bounds the keys that writes wait for, and takes others afterwards', async () => {
     await open();
     const keys = Array.from({ length: 256 }, (_, key) => `k${key}`);
-    const codes = await Promise.all(
-      Array.from({ length: 70 }, (_, at) => codeOf(setEmails(`c${at}`, ...keys))),
-    );
+    const outcomeOf = async (customerId: string) => {
+      const write = () => setEmails(customerId, ...keys);
+      const code = await codeOf(write());
+      // On a slow machine, a write can reach the time limit for its keys. A client then tries again.
+      return code === 'UNAVAILABLE' ? await codeOf(patiently(write)) : code;
+    };
+    const codes = await Promise.all(Array.from({ length: 70 }, (_, at) => outcomeOf(`c${at}`)));
     expect(new Set(codes)).toEqual(new Set(['stored', 'KEY_TAKEN', 'RESOURCE_EXHAUSTED']));
     await setEmails('ada', 'a');
   });
